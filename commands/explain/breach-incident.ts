@@ -195,11 +195,13 @@ function timeline(breach: LoggedBreach): Line[] {
 function throttled({ throttles }: LoggedBreach): string {
   const runs = throttles.toSorted((a, b) => a.first.ms - b.first.ms);
   const [first, last] = [runs[0]?.first, runs.at(-1)?.last];
-  const left = last?.number('remaining token count');
+  // TiDB logs the count before it lowers it. Source: `rateLimitAction` in `store/copr`.
+  const before = last?.number('remaining token count');
   const total = first?.number('total token count');
   const [from, to] = [first, last].map((entry) => bytes(entry?.number('consumed') ?? 0));
   const readers = runs.reduce((sum, run) => sum + run.count, 0);
-  const rest = left === undefined || total === undefined ? '' : `, ${left} of ${total} left`;
+  const rest =
+    before === undefined || total === undefined ? '' : `, ${before - 1} of ${total} left`;
   const held = from === to ? `${from} held` : `from ${from} to ${to} held`;
   return `throttled: ${counted(readers, 'reader')} stopped${rest}; ${held}`;
 }
@@ -219,8 +221,10 @@ function end(breach: LoggedBreach, ending: Ending): string {
   return `not in the log${signal}`;
 }
 
+const LOWER_SAMPLE_RATE = 'a lower sample rate (ANALYZE … WITH 0.1 SAMPLERATE)';
+
 const REMEDIES: Readonly<Partial<Record<ReachedLimit, string>>> = {
-  analyze: 'a lower sample rate (ANALYZE … WITH 0.1 SAMPLERATE), or a higher quota',
+  analyze: `${LOWER_SAMPLE_RATE}, or a higher quota`,
   disk: 'a higher tmp-storage-quota, or a higher tidb_mem_quota_query so that it spills less',
   spill: 'check that tmp-storage-path exists, is writable and has free space',
   tiflash: "TiFlash's max_memory_usage settings; tidb_mem_quota_query does not raise that limit",
@@ -238,6 +242,8 @@ function advice(breach: LoggedBreach, ending: Ending): string[] {
     return [`a tidb_server_memory_limit above ${bytes(serverLimit)}, or a ${sooner}`];
   }
   const limit = limitOf(breach);
+  if (limit === 'server' && /analyze panic/.test(error?.text ?? ''))
+    return [`${LOWER_SAMPLE_RATE}, or a higher tidb_server_memory_limit`];
   const remedy = REMEDIES[limit];
   if (remedy !== undefined) return [remedy];
   if (ending === 'crashed' || limit !== 'quota' || error === undefined) return [];

@@ -29,7 +29,8 @@ const MESSAGES = [
   [/^commanddispatchedfailed$/, 'failed'],
   [/hastheriskofOOM|^Memoryinusereachthreshold/, 'alarm'],
   [/^`OOMRISK`/, 'risk'],
-  [/^WelcometoTiDB/, 'started'],
+  [/^WelcometoTiDB(?![-A-Za-z])/, 'started'],
+  [/^Welcometo/, 'other program started'],
   [/^gotsignaltoexit/, 'shut down'],
   // The readers convert other formats to entries with these messages.
   [/^crashreport$/, 'crashed'],

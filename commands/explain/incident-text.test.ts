@@ -2,7 +2,14 @@ import { expect, test } from 'vitest';
 import type { Explanation, Incident } from './incident.ts';
 import { renderExplanation } from './incident-text.ts';
 
-const LOG = { file: 'tidb.log', from: '10:00', to: '11:00', unread: 0, firstUnread: '' };
+const LOG = {
+  file: 'tidb.log',
+  writer: 'TiDB',
+  from: '10:00',
+  to: '11:00',
+  unread: 0,
+  firstUnread: '',
+};
 const NOTHING: Explanation = {
   schema: 'wavetank.incidents/1',
   findings: [],

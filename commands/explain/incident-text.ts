@@ -1,4 +1,5 @@
 import { count, counted } from '../../base/counted.ts';
+import { formatCommand } from '../../base/format-command.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { tidbFrames } from '../../checker/contract/go-stack.ts';
 import { framed } from '../../reports/text/framed.ts';
@@ -11,6 +12,8 @@ import type {
   LoggedFinding,
   UnrecognizedLines,
 } from './incident.ts';
+import { TIDB } from './log-writer.ts';
+import { mentionsMemory } from './memory-mention.ts';
 
 /** Up to this many incidents are printed one by one. */
 const FEW = 5;
@@ -68,11 +71,19 @@ function renderFinding({ signature, count: times, example, stack }: LoggedFindin
   return `${oneLine(signature)} (${counted(times, 'incident')})\n${details}`;
 }
 
-/** The all-clear requires that everything was read and understood. */
+/** The all-clear requires a log of TiDB, and that everything was read and understood. */
 function nothingFound({ unrecognized, unreadable, logs }: Explanation): string {
   if (unrecognized.length > 0) return 'no known kind of incident, but see the lines below';
   if (logs.every((log) => log.slowQueries !== undefined)) {
     return 'no statement held 1 GiB or spilled; quota errors are not in this log, but in tidb.log';
+  }
+  if (!logs.some(({ writer }) => writer === TIDB)) {
+    const others = [...new Set(logs.flatMap(({ writer }) => writer || []))];
+    const problem =
+      others.length > 0
+        ? `this is a log of ${others.join(' and ')}, which does not show what happened in TiDB`
+        : 'no incident was found, but no entry shows that TiDB wrote this log';
+    return `${oneLine(problem)}\nexplain TiDB's own log: ${formatCommand('explain', ['tidb.log'])}`;
   }
   if (unreadable.length > 0 || logs.some((log) => log.unread > 0)) {
     return 'no memory incident in the part that could be read';
@@ -87,7 +98,8 @@ function renderUnrecognized(kinds: readonly UnrecognizedLines[]): string[] {
     const parts = [time, node && `${node}:`, text, times > 1 && `(${count(times)} similar lines)`];
     return `  ${oneLine(parts.filter(Boolean).join('  '))}\n`;
   });
-  const head = `${counted(total, 'line')} about memory could not be interpreted:\n`;
+  const subject = kinds.every(({ text }) => mentionsMemory(text)) ? 'memory' : 'memory or a panic';
+  const head = `${counted(total, 'line')} about ${subject} could not be interpreted:\n`;
   return [head + lines.join('') + moreKinds(kinds.length)];
 }
 
@@ -123,9 +135,10 @@ function renderStatements(statements: Explanation['statements']): string {
 }
 
 /** The period that a log covers: an older incident is in an older file. */
-function renderExtent({ file, from, to, slowQueries }: LogExtent): string {
+function renderExtent({ file, writer, from, to, slowQueries }: LogExtent): string {
+  const other = writer === TIDB || writer === '' ? '' : `, of ${writer},`;
   const lines = [
-    from && `${file} covers ${from} to ${to}`,
+    from && `${file}${other} covers ${from} to ${to}`,
     slowQueries && `${file}: ${slowQueries}`,
   ];
   return lines.map((line) => (line ? `${oneLine(line)}\n` : '')).join('');

@@ -61,6 +61,8 @@ export interface IncidentsOfStatement {
 export interface LogExtent {
   /** Name of the log file. */
   readonly file: string;
+  /** The program that wrote it, such as `TiDB` or `Dumpling`; empty if no entry shows that. */
+  readonly writer: string;
   /** Its first timestamp. */
   readonly from: string;
   /** Its last timestamp. */
@@ -73,7 +75,7 @@ export interface LogExtent {
   readonly slowQueries?: string;
 }
 
-/** Similar lines that mention memory and have no known meaning. */
+/** Similar lines that mention memory or a panic, and have no known meaning. */
 export interface UnrecognizedLines {
   /** Time of the first; empty if it has none. */
   readonly time: string;
@@ -97,7 +99,7 @@ export interface Explanation {
   readonly untold: number;
   /** The most frequent first. */
   readonly statements: readonly IncidentsOfStatement[];
-  /** Lines that mention memory and were not understood. They may hide an incident. */
+  /** Lines about memory or a panic that were not understood. They may hide an incident. */
   readonly unrecognized: readonly UnrecognizedLines[];
   /** The files that were read. */
   readonly logs: readonly LogExtent[];

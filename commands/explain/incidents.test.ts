@@ -17,11 +17,11 @@ const TOKEN = 'memory exceeds quota, destroy one token now.';
 const THROTTLED = log(
   [
     TOKEN,
-    '[consumed=70000000] [quota=67108864] ["total token count"=3] ["remaining token count"=2]',
+    '[consumed=70000000] [quota=67108864] ["total token count"=3] ["remaining token count"=3]',
   ],
   [
     TOKEN,
-    '[consumed=69000000] [quota=67108864] ["total token count"=3] ["remaining token count"=1]',
+    '[consumed=69000000] [quota=67108864] ["total token count"=3] ["remaining token count"=2]',
   ],
 );
 const FAILED = log(

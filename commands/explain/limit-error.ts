@@ -33,10 +33,12 @@ const FILE_ERROR =
 const ERRORS: readonly (readonly [text: RegExp, limit: ReachedLimit])[] = [
   [SHORT_MESSAGE, 'quota'],
   [/OutOfGlobalMemoryLimit!/, 'server quota'],
-  [/OutOfGlobalAnalyzeMemoryLimit!|analyzepanicduetomemoryquota/, 'analyze'],
+  [/OutOfGlobalAnalyzeMemoryLimit!/, 'analyze'],
   [/OutOfGlobalStorageQuota!|OutOfQuotaForLocalTemporarySpace!/, 'disk'],
   [/:8176\]|memorylimitforthetidb-server/, 'server'],
   [/:8175\]|exceedingtheallowedmemorylimit/, 'quota'],
+  // ANALYZE appends this to the error of any other limit. Source: TiDB `getAnalyzePanicErr`.
+  [/analyzepanicduetomemoryquota/, 'analyze'],
   [/arbitrator.*KILL\(out-of-memory\)/, 'server'],
   [/:8180\]|bytheglobalmemoryarbitrator/, 'arbitrator'],
   [/Memorylimit(?:\([a-z]+\))?exceeded|Memorytrackeraccuracy/, 'tiflash'],

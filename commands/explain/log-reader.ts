@@ -7,6 +7,7 @@ import type { Incident } from './incident.ts';
 import { recordsOf } from './json-records.ts';
 import { LogText, type ReadLog } from './log-text.ts';
 import { SlowLog, type SlowQuery } from './slow-log.ts';
+import { relayedIn } from './tipocket-relay.ts';
 
 /** A line, or a JSON value that spans lines, is held in memory as a whole. */
 export const MAX_RECORD_BYTES = 64 * 2 ** 20;
@@ -94,11 +95,20 @@ export class LogReader {
       if (this.alarmRecord.length === ALARM_FIELDS) this.giveUpAlarmRecord();
       return;
     }
-    if (this.json.length === 0 && this.slow.take(line, this.node)) return;
+    if (this.json.length === 0 && (this.slow.take(line, this.node) || this.readsRelay(line)))
+      return;
     const head = this.text.headOf(line);
     if (this.json.length > 0) this.continueJson(line, head);
     else if (head === 0 || !(this.readsExport(line, head) || this.readsJson(line, head)))
       this.text.push(line, head);
+  }
+
+  private readsRelay(line: string): boolean {
+    const relayed = relayedIn(line);
+    if (relayed === undefined) return false;
+    this.text.relayFrom(relayed.node);
+    for (const each of relayed.lines) if (each !== '') this.text.push(each, this.text.headOf(each));
+    return true;
   }
 
   private readsExport(line: string, head: number): boolean {

@@ -10,7 +10,8 @@ import type { LogExtent } from './incident.ts';
 import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';
 import { LogOrder } from './log-order.ts';
-import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
+import { LogWriter } from './log-writer.ts';
+import { isAboutMemory, looksLikePanic, mentionsMemory } from './memory-mention.ts';
 import { parseKillLine } from './oom-kills.ts';
 import { type NumberedLine, ReversedReport } from './reversed-report.ts';
 import { ThrottleRuns } from './throttle-runs.ts';
@@ -23,7 +24,7 @@ import { ThrottleRuns } from './throttle-runs.ts';
  */
 
 const MAY_CONCERN_MEMORY =
-  /emory|EMORY|uota|OOM|oom|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
+  /emory|EMORY|uota|OOM|oom|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]|ecover|\[running|SIG[SAB]/;
 
 /** The start of an entry: its time, or its caller if a viewer shows time and level separately. */
 const HEAD = /\[\d{4}\/\d\d\/\d\d\s+\d\d:\d\d|\[[\w.-]+\.(?:go|rs|cpp|cc|h):\d+\]\s*\[/;
@@ -81,7 +82,7 @@ export class LogText {
   private viewerColumns = '';
   /** Whether it is a log of TiDB, or has something to report although it is not. */
   private isAccepted = false;
-  private component = '';
+  private readonly writer = new LogWriter();
   private first: string | undefined;
   private last = '';
   private lastHead = 0;
@@ -135,6 +136,15 @@ export class LogText {
     this.sample(line, head);
   }
 
+  /** The next lines are those that tipocket has copied from the log of a server. */
+  relayFrom(node = this.file): void {
+    this.reversed.release();
+    this.flush();
+    this.endReports();
+    this.file = node;
+    this.writer.markRelayed();
+  }
+
   /** Takes a line in no known format. */
   pushUnknown(whole: string, node = this.file): void {
     const line = whole.slice(0, OTHER_LINE_CHARS);
@@ -161,7 +171,7 @@ export class LogText {
     const { first = '', unread, firstUnread } = this;
     const last = timeAt(this.last, this.lastHead);
     const [from, to] = first < last ? [first, last] : [last, first];
-    return { problem, from, to, unread, firstUnread };
+    return { problem, writer: this.writer.name, from, to, unread, firstUnread };
   }
 
   /** The server that a collector names in the prefix of a line. */
@@ -177,7 +187,8 @@ export class LogText {
   private problem(): string | undefined {
     if (this.number === 0) return 'the file is empty';
     if (this.isAccepted) return undefined;
-    if (this.component !== '') return `this is a log of ${this.component}, expected one of TiDB`;
+    const { name } = this.writer;
+    if (name !== '') return `this is a log of ${name}, expected one of TiDB`;
     const mention = this.firstMention === '' ? '' : `; memory is mentioned in ${this.firstMention}`;
     return `no line is in TiDB's log format, [date time] [LEVEL] [file:line]${mention}`;
   }
@@ -314,7 +325,8 @@ export class LogText {
     if (isError && entry.text('err') === undefined && !/\]\s*$/.test(text)) {
       this.countUnread(text.slice(head));
     }
-    this.isAccepted ||= isAboutMemory(entry) || entry.isFatal || 'alarm' in eventsIn(entry);
+    this.isAccepted ||=
+      isAboutMemory(entry) || entry.isFatal || looksLikePanic(entry) || 'alarm' in eventsIn(entry);
     this.order.add(entry);
   }
 
@@ -330,8 +342,7 @@ export class LogText {
     this.lastHead = head;
     this.order.sample(text, head);
     this.first ||= timeAt(text, head);
-    if (this.isAccepted) return;
-    this.isAccepted = !/\[[\w.-]+\.(?:rs|cpp|cc|h):\d+\]/.test(text);
-    if (!this.isAccepted) this.component = /\.rs:\d/.test(text) ? 'TiKV' : 'TiFlash';
+    this.writer.take(text, head);
+    this.isAccepted ||= !/\[[\w.-]+\.(?:rs|cpp|cc|h):\d+\]/.test(text);
   }
 }

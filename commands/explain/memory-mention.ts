@@ -2,8 +2,8 @@ import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import { errorsIn } from './limit-error.ts';
 
 /**
- * No list of messages is complete. A line that mentions memory and has no known meaning is
- * therefore shown to the user, unless it is known to be routine.
+ * No list of messages is complete. A line that mentions memory or a panic and has no known meaning
+ * is therefore shown to the user, unless it is known to be routine.
  */
 
 const MEMORY =
@@ -17,6 +17,22 @@ const USER_ERROR =
   /\[(?:schema|variable|parser|planner|types|table|expression|privilege):\d+\]|Duplicate entry|SQL syntax|^line \d+ column \d+/;
 /** Fields that quote SQL, code or configuration. */
 const QUOTING_FIELD = /sql|stack|verbose|config|session|^err|plan|query|table|database|^db$|stats/i;
+
+/** The word in a name, such as `panic-when-unexpected-key-or-data`, is no panic. */
+const PANIC_WORDS =
+  /(?<![\w-])panic(?:s|ked|king)?(?![\w-])|runtime error|fatal error|goroutine \d+ \[running|SIG(?:SEGV|ABRT|BUS)|\brecover(?:ed)? (?:in|from)\b/i;
+const CALLER = /\[[\w./-]+:\d+\]/;
+/** A field that holds the value of a panic, or a stack with a frame of one. */
+const PANIC_FIELD =
+  /\["?(?:recover|panic(?:Value|Info))[\w ()]*"?=|\\n(?:runtime\.gopanic|panic\()/;
+
+/** Whether an entry whose meaning is unknown may report a panic. */
+export function looksLikePanic(entry: LogEntry): boolean {
+  // Without a source file, the text after the level is not in fields.
+  if (!entry.has(CALLER)) return entry.has(PANIC_WORDS);
+  if (entry.isWarning && entry.text('sql') === undefined && entry.has(PANIC_FIELD)) return true;
+  return errorsIn(entry).some((text) => PANIC_WORDS.test(text) && !USER_ERROR.test(text));
+}
 
 export function mentionsMemory(text: string): boolean {
   return MEMORY.test(text);

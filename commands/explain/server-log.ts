@@ -17,8 +17,9 @@ import {
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
+import { isTool, programOfBanner } from './log-writer.ts';
 import { isDefect, losesSession, runtimeErrorOf } from './logged-violations.ts';
-import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
+import { isAboutMemory, looksLikePanic } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
 import { PAUSE_MS, UnattributedEntries } from './unattributed.ts';
@@ -34,7 +35,7 @@ const MAX_REMEMBERED = 10_000;
 export interface LogListener {
   breach(breach: LoggedBreach, node: string): void;
   event(ms: number, incident: () => Incident, violations?: readonly ContractViolation[]): void;
-  /** An entry that mentions memory and has no known meaning. */
+  /** An entry that mentions memory or a panic, and has no known meaning. */
   unrecognized(entry: LogEntry): void;
 }
 
@@ -59,6 +60,8 @@ export class ServerLogReader {
   private canSpill = false;
   /** Whether the log has shown why the server ended. */
   private isDown = false;
+  /** Whether the log began with the banner of a program that is no server. */
+  private isOfTool = false;
 
   constructor(
     private readonly node: string,
@@ -88,11 +91,14 @@ export class ServerLogReader {
     if (alarm?.race) return;
     const mayPanic = kind === undefined || kind === 'spill failed' || kind === 'failed';
     const panic = mayPanic && recovered && isDefect(recovered) ? recovered : undefined;
-    if (entry.isFatal) this.readFatal(entry, ms);
+    if (crash && this.isOfTool) this.readToolCrash(entry, ms);
+    else if (entry.isFatal) this.readFatal(entry, ms);
     else if (crash) this.readCrash(entry, ms);
     else if (kind === 'failed' || (panic && losesSession(panic)))
       this.readFailure(entry, ms, panic);
     else if (panic) this.panics.add({ panic, entry, ms, connection: connectionOf(entry) ?? '' });
+    else if (kind === undefined && !alarm && !recovered && isUnknownPanic(entry))
+      this.findings.unrecognized(entry);
     else if (kind === undefined) this.readOther(entry, ms);
     else this.read(kind, entry, ms);
     this.hasRun ||= kind !== undefined || ms - this.firstMs > STARTUP_MS;
@@ -132,6 +138,12 @@ export class ServerLogReader {
         this.readEvent('alarm', entry, ms);
         break;
       case 'shut down':
+        this.isDown = true;
+        break;
+      case 'other program started':
+        // TiDB prints such a banner too when it runs the code of a tool.
+        if (this.hasRun) break;
+        this.isOfTool = isTool(programOfBanner(entry.message));
         this.isDown = true;
         break;
       case 'OOM killer':
@@ -239,7 +251,7 @@ export class ServerLogReader {
     if (!isKnown && known?.precedes(entry, ms) === true) this.close(known, 'connection continued');
     if (error === undefined && !isBug && !this.open.has(connection)) {
       this.expensive.delete(connection);
-      if (isAboutMemory(entry)) this.findings.unrecognized(entry);
+      if (isAboutMemory(entry) || looksLikePanic(entry)) this.findings.unrecognized(entry);
       return;
     }
     const breach = (isKnown ? known : undefined) ?? this.breachOf(connection, entry, ms);
@@ -263,6 +275,12 @@ export class ServerLogReader {
     this.isDown = true;
   }
 
+  private readToolCrash(entry: LogEntry, ms: number): void {
+    const error = limitErrorIn(entry);
+    if (error === undefined) this.findings.unrecognized(entry);
+    else this.readError('client error', entry, ms, error);
+  }
+
   private readFatal(entry: LogEntry, ms: number): void {
     const isTiflashLimit = limitErrorIn(entry)?.limit === 'tiflash';
     this.readEvent(isTiflashLimit ? 'TiFlash crashed' : 'fatal', entry, ms);
@@ -274,9 +292,8 @@ export class ServerLogReader {
     const isOtherProgram =
       /\.go:\d+ \+0x/.test(trace) && /\bmain\./.test(trace) && !/tidb|tikv\/pd/.test(trace);
     if (error?.isFromClient === true) this.readError('client error', entry, ms, error);
-    else if (isOtherProgram) {
-      if (mentionsMemory(trace.split('\n', 1).join(''))) this.findings.unrecognized(entry);
-    } else if (error?.connection === undefined) this.readEvent('crashed', entry, ms);
+    else if (isOtherProgram) this.findings.unrecognized(entry);
+    else if (error?.connection === undefined) this.readEvent('crashed', entry, ms);
     else {
       const breach = this.breachOf(error.connection, entry, ms);
       breach.error = error;
@@ -300,6 +317,7 @@ export class ServerLogReader {
       this.findings.event(ms, () => eventIncident(event, this.node), violations);
     }
     if (kind === 'no victim') this.noVictimMs = ms;
+    if (kind === 'started') this.isOfTool = false;
     this.shortageMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;
     if (kind !== 'started' && !isCrash) return;
     this.closeAll('server ended');
@@ -345,6 +363,10 @@ export class ServerLogReader {
     if (this.victim === breach) this.victim = undefined;
     this.findings.breach(breach, this.node);
   }
+}
+
+function isUnknownPanic(entry: LogEntry): boolean {
+  return looksLikePanic(entry) && limitErrorIn(entry) === undefined;
 }
 
 function connectionOf(entry: LogEntry): string | undefined {

@@ -6,7 +6,7 @@ test('throttle entries of one second are all counted, and their peak is kept', (
     (held, at) =>
       `[2026/05/01 10:00:00.${at}00 +00:00] [INFO] [coprocessor.go:1] ["memory exceeds quota, ` +
       `destroy one token now."] [consumed=${held * 2 ** 20}] [quota=67108864] ` +
-      `["total token count"=15] ["remaining token count"=${14 - at}]`,
+      `["total token count"=15] ["remaining token count"=${15 - at}]`,
   );
   const failed =
     '[2026/05/01 10:00:01.000 +00:00] [INFO] [conn.go:1] ["command dispatched failed"] [conn=7] ' +

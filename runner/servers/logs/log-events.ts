@@ -1,13 +1,15 @@
 /** The meaning of a log's entries, for runs, soaks, sweeps and `explain`. */
+
 import { ER } from '../../../base/error-codes.ts';
 import { alarmOfError, alarmOfMessage, MAY_HAVE_ALARM } from '../../../checker/contract/alarms.ts';
-import { isRuntimeError, logsQuotaPanic, RUNTIME_ERROR } from '../../../checker/contract/errors.ts';
+import { RUNTIME_ERROR } from '../../../checker/contract/errors.ts';
 import type { LoggedAlarm, LoggedPanic } from '../../../checker/contract/execution.ts';
-import { isPanicking, racingAccesses } from '../../../checker/contract/go-stack.ts';
+import { racingAccesses } from '../../../checker/contract/go-stack.ts';
 import { ROW_CONTAINER } from '../../../checker/contract/operators.ts';
 import { clipped } from './crash-line.ts';
 import { crashIn } from './crashes.ts';
-import { CONNECTION_FIELDS, ERROR_FIELDS, type LogEntry } from './log-entry.ts';
+import type { LogEntry } from './log-entry.ts';
+import { panicIn } from './recovered-panic.ts';
 
 /** The kinds of event, each with its data. */
 export interface LogEvents {
@@ -22,13 +24,14 @@ export interface LogEvents {
   readonly spill: string;
 }
 
-const BANNER = /Welcome to (?:TiKV|TiDB|Placement Driver)/;
+/** Not those of TiDB-Lightning, and of the TiDB Dashboard inside PD. */
+const BANNER = /Welcome to (?:TiKV|TiDB(?!-| [A-Z])|Placement Driver)/;
 const SPILL = /memory exceeds quota, /;
 const MAY_HAVE_PANIC = new RegExp(`[pP]anic|PANIC|Memory Quota!|${RUNTIME_ERROR.source}`);
 
 /** Most lines are of no interest, so only those that match are parsed. */
 export const MAY_HAVE_EVENT = new RegExp(
-  [/FATAL|[fF]atal/, BANNER, SPILL, MAY_HAVE_PANIC, MAY_HAVE_ALARM]
+  [/FATAL|[fF]atal|UNKNOWN\]|Critical\]|CRITICAL\]/, BANNER, SPILL, MAY_HAVE_PANIC, MAY_HAVE_ALARM]
     .map(({ source }) => source)
     .join('|'),
 );
@@ -41,9 +44,6 @@ const SPILLERS: readonly (readonly [file: RegExp, operator: string])[] = [
   [/\bhash_join_spill\w*\.go:/, 'HashJoin'],
   [/\brow_container\.go:/, ROW_CONTAINER],
 ];
-
-/** Entries that only pass on an error, which the client receives too. */
-const RELAYING = /^(?:command dispatched failed|kill initiated)$/;
 
 /** A FATAL entry is only a crash, also if it names an assertion or a panic. */
 export function eventsIn(entry: LogEntry): Partial<LogEvents> {
@@ -76,24 +76,4 @@ function raceIn(entry: LogEntry): LoggedAlarm {
   const places = new Set(racingAccesses(race).flatMap(({ frames }) => frames[0] ?? []));
   const name = [...places].sort().join(' and ') || 'unknown functions';
   return { name, race, description: `${entry.node} reported a data race in ${name}` };
-}
-
-function panicIn(entry: LogEntry): LoggedPanic | undefined {
-  const { message } = entry;
-  const value = (entry.text(...ERROR_FIELDS) ?? '').split('\n')[0]?.replace(/^"|"$/g, '') ?? '';
-  const stacks = ['stack', 'stack trace', 'backtrace', 'errorVerbose', 'err'].map(
-    (name) => entry.whole(name) ?? '',
-  );
-  // Some workers log nothing, but their error carries the stack of the panic to the connection.
-  const stack = stacks.find(isPanicking) ?? '';
-  const isFatalValue = logsQuotaPanic(value) || isRuntimeError(`${ER.UNKNOWN_ERROR} ${value}`);
-  const isNamed = /panic/i.test(message) && value !== '';
-  if (stack === '' && !isNamed && !(isFatalValue && !RELAYING.test(message))) return undefined;
-  const connection = entry.text(...CONNECTION_FIELDS);
-  return {
-    message,
-    value,
-    stack: stack.replace(`${value}\n`, ''),
-    ...(connection && { connection }),
-  };
 }
