@@ -209,7 +209,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
         COMMANDS,
 
         '^tools/',
-        '^testing/(?:program|command-line)\\.ts$',
+        '^testing/(?:program|command-line|advice/accepted-advice)\\.ts$',
       ],
     },
     to: { path: ['^cli\\.ts$', '^commands/[\\w-]+\\.ts$', '^commands/(?:flags|shared)/'] },

@@ -95,7 +95,7 @@ const REFUSED: AdviceTable = [
   ['i use-index', 'use --table-features=index, or the case pbank'],
 ];
 
-/** `tipocket-flags.ts` removes these. The others concern only Kubernetes and tipocket's own logs. */
+/** `tipocket-flags.ts` removes these. The others concern only Kubernetes and its own logs. */
 const IGNORED: AdviceTable = [
   ['failpoint.tidb', pointsFor],
   ['client', 'use --concurrency'],

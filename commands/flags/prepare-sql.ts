@@ -9,7 +9,7 @@ import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
 /** A setting, and its value as a flag takes it. */
 export type GivenSetting = readonly [name: SettingName, value: string];
 
-export interface Assignment {
+export interface VariableAssignment {
   /** In lower case; empty for a statement that is no SET. */
   readonly variable: string;
   readonly value: string;
@@ -30,11 +30,11 @@ const SETTING_OF: ReadonlyMap<string, SettingName> = new Map([
 ]);
 
 /** Leaves out the assignment of a session variable whose global one is assigned too. */
-export function assignmentsIn(sql: string): Assignment[] {
+export function assignmentsIn(sql: string): VariableAssignment[] {
   const statements = sql.split(';').filter((statement) => statement.trim() !== '');
   const all = statements.flatMap((statement) => {
     const list = /^\s*set\s+(.*)$/is.exec(statement)?.[1] ?? '';
-    return list.split(NEXT_ASSIGNMENT).map((text): Assignment => {
+    return list.split(NEXT_ASSIGNMENT).map((text): VariableAssignment => {
       const [, word, prefix, variable = '', , value = ''] = ASSIGNMENT.exec(text.trim()) ?? [];
       const isGlobal = (word ?? prefix)?.toLowerCase() === 'global';
       return { variable: variable.toLowerCase(), value, isGlobal };
@@ -45,7 +45,7 @@ export function assignmentsIn(sql: string): Assignment[] {
 }
 
 /** The setting with the same effect; undefined if there is none. */
-export function settingOf({ variable, value }: Assignment): GivenSetting | undefined {
+export function settingOf({ variable, value }: VariableAssignment): GivenSetting | undefined {
   const state = SWITCH.parse(value);
   if (variable === 'tidb_enable_clustered_index')
     return state && ['primaryKey', state === 'on' ? 'clustered' : 'nonclustered'];
@@ -58,7 +58,7 @@ export function settingOf({ variable, value }: Assignment): GivenSetting | undef
 }
 
 /** Why an assignment is not followed, and what to type instead. */
-export function adviceOn(assignment: Assignment): string {
+export function adviceOn(assignment: VariableAssignment): string {
   const { variable, value, isGlobal } = assignment;
   const ownFile = `under set-up in the file of ${formatFlags({ target: { placeholder: 'processes:<file>' } })}`;
   if (variable === '') return `only SET GLOBAL is followed: put other statements ${ownFile}`;

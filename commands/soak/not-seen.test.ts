@@ -58,6 +58,6 @@ test('a soak of another case, without a result, or weeks later says nothing of a
 test('a night that was downloaded is resumed in its present folder', () => {
   const report = sampleSoakReport(GREEN, { ending: 'time', maxUnknown: 1 });
   expect(inFolder(report, '/a copy').resume).toBe(
-    "npx wavetank soak --resume '/a copy' --max-unknown 1%",
+    "npx wavetank soak --resume '/a copy' --max-unknown=1%",
   );
 });

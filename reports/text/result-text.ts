@@ -1,3 +1,4 @@
+import { formatCommand } from '../../base/format-command.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import { withSides } from '../bridges.ts';
 import {
@@ -95,6 +96,6 @@ function nextCommand(report: RunReport): readonly NextCommand[] {
   }
   const onOld = report.commands.find(({ purpose }) => purpose === KNOWN_ISSUE.onItsVersion);
   if (onOld !== undefined) return [onOld];
-  const shrink = report.commands.find(({ command }) => command.startsWith('npx wavetank shrink '));
+  const shrink = report.commands.find(({ command }) => command.startsWith(formatCommand('shrink')));
   return shrink === undefined ? report.commands.slice(0, 1) : [shrink];
 }

@@ -1,3 +1,4 @@
+import { quoted } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
@@ -16,7 +17,7 @@ import type {
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { asSentence } from '../../reports/wording.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
-import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';

@@ -27,7 +27,7 @@ export function configFileOf(config?: string | false): string | false {
   return config ?? CONFIG_NAMES.find(isThere) ?? false;
 }
 
-/** A warning for each file that looks like the configuration file, and is not read without a flag. */
+/** A warning for each file that looks like the configuration file and is not read. */
 export function unreadConfigWarnings(): string[] {
   const read = configFileOf();
   const names = ifPossible(() => readdirSync('.')) ?? [];

@@ -12,8 +12,6 @@ import { NODE_COUNTS } from './setting-groups.ts';
 import { SETTING_LIST, SETTINGS, type SettingName, type Settings } from './settings.ts';
 import { absoluteName, targetOf } from './target.ts';
 
-export { quoted } from '../../base/format-command.ts';
-
 /**
  * The shell command that repeats a run in any checkout of the project: the seed, every option that
  * is not at its default, and no configuration file.

@@ -121,7 +121,7 @@ describe('the report of a soak', () => {
     });
     const interrupted = sampleSoakReport(results, { maxUnknown: 50, ending: 'stopped' });
     expect(interrupted.exitCode).toBe(3);
-    expect(interrupted.resume).toMatch(/ --max-unknown 50%$/);
+    expect(interrupted.resume).toMatch(/ --max-unknown=50%$/);
     expect(sampleSoakReport(outcomesOf('unknown'), { maxUnknown: 99.9 }).exitCode).toBe(3);
   });
 

@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
+import { formatCommand, quoted } from '../../base/format-command.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { addCounters, countNames } from '../../checker/counters.ts';
 import { harmsOf } from '../../reports/failures/rank.ts';
@@ -12,9 +13,7 @@ import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { labelOf } from '../settings/case-name.ts';
-import { formatDuration } from '../settings/duration.ts';
 import { NONE } from '../settings/options.ts';
-import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { expectedOfSoak } from './expected-findings.ts';
 import type { Reach, SeedResult } from './results-log.ts';
@@ -222,14 +221,16 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
 
 /** Resumes the soak from any working directory. */
 function resumeCommand({ folder, maxUnknown, forMs }: SoakReportInput): string {
-  const time = forMs === undefined ? '' : ` --for ${formatDuration(forMs * 1000)}`;
-  const limit = maxUnknown === undefined ? '' : ` --max-unknown ${maxUnknown}%`;
-  return `npx wavetank soak --resume ${quoted(resolve(folder.path))}${time}${limit}`;
+  return formatCommand('soak', [], {
+    resume: resolve(folder.path),
+    for: forMs === undefined ? undefined : { us: forMs * 1000 },
+    'max-unknown': maxUnknown === undefined ? undefined : `${maxUnknown}%`,
+  });
 }
 
 /** A saved report whose commands name the folder where it is now, as after a download from CI. */
 export function inFolder(report: SoakReport, folder: string): SoakReport {
-  const saved = /(?<= --resume ).*?(?= --for | --max-unknown |$)/;
+  const saved = /(?<= --resume ).*?(?= --for[ =]| --max-unknown[ =]|$)/;
   return {
     ...report,
     folder,

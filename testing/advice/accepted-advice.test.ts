@@ -77,7 +77,7 @@ test('advice that no test prints is accepted too, and only help spells out a com
               .join('…')
           : node.text;
         if (path.startsWith('commands/help/')) return [];
-        const spelled: string[] = [];
+        const spelled = text.includes('npx wavetank ') ? ['use formatCommand'] : [];
         return [...spelled, ...refusedAdviceIn(text)].map((problem) => `${path}: ${problem}`);
       }),
     );

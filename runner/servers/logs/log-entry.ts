@@ -171,7 +171,7 @@ export const ERROR_FIELDS = [
 export const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
 
 const LEVEL = /\b(DEBUG|INFO|WARN|ERROR|FATAL)(?:ING)?\b/i;
-/** The servers' log search, which tipocket uses, has no level FATAL, and gives one of two others. */
+/** The servers' log search, which tipocket uses, gives FATAL as UNKNOWN or Critical. */
 const OWN_FATAL = /^\[[^\]]*\]\s*\[(?:FATAL\]|(?:UNKNOWN|CRITICAL)\]\s*\[[\w.-]+:\d+\])/i;
 /** A log viewer shows the time and the level in columns before such an entry. */
 const STARTS_WITH_CALLER = /^\[[\w.-]+:\d+\]/;
