@@ -8,6 +8,8 @@
  *                    the baseline   recovered,        collapsed after that kill
  *                                   and joins it
  *
+ * That baseline follows the run, so each rest is also compared with the first one.
+ *
  * - `load-sample.ts`: what the clients have done in an interval, and when that is a collapse.
  * - `periods.ts`: divides the run into rests and outages of a minority, and judges each.
  * - `stretches.ts`: when a collapse begins and ends. `suspects.ts`: the fault before it.

@@ -23,9 +23,10 @@ function outcomeOf(
   steps: readonly Step[],
   machineLoad?: RecoverySite['machineLoad'],
   thinkUs = 0,
+  loadedRows = 0,
 ): unknown {
   const site = { faults: () => [], machineLoad };
-  const periods = new RecoveryPeriods({ loadedRows: 0, thinkUs }, site, 0);
+  const periods = new RecoveryPeriods({ loadedRows, thinkUs }, site, 0);
   const all: Step[] = [['start', 60, USUAL], ['disturbed', 5, SLOW], ...steps];
   let nowUs = 0;
   for (const [condition, seconds, { perSecond, ms, errorShare = 0, contendedShare = 0 }] of all) {
@@ -77,6 +78,44 @@ test.each<[string, Step[], string]>([
 test('a load that is slow only half of the time has not collapsed', () => {
   const turns = Array.from({ length: 41 }, (_, at) => rest(10, at % 2 ? USUAL : SLOW));
   expect(outcomeOf(turns)).toContain('too soon');
+});
+
+/** After each fault, the clients are slower than at first by the next of these factors. */
+function declining(factors: readonly number[], restSeconds: number): Step[] {
+  return factors.flatMap((factor): Step[] => [
+    ['disturbed', 5, SLOW],
+    rest(restSeconds, { perSecond: USUAL.perSecond / factor, ms: USUAL.ms * factor }),
+  ]);
+}
+
+const LARGE_TABLE = 1_000_000;
+
+test.each<[string, Step[], string]>([
+  ['losses that add up over several faults are a collapse', declining([2, 5], 130), 'throughput'],
+  ['short rests add up to a lasting decline', declining([2, 5, 5, 5], 50), 'throughput'],
+  ['one short rest proves no decline', declining([2, 5], 50), 'too soon'],
+  ['a rest at the first speed ends a decline', declining([2, 4, 4, 1, 4], 50), 'too soon'],
+  ['a loss that does not add up is no decline', declining([2, 2, 2], 130), 'recovered'],
+  [
+    'an outage is not held against the first baseline',
+    [...declining([2], 130), ['minority outage', 130, { perSecond: 4, ms: 500 }]],
+    'recovered',
+  ],
+])('%s', (_title, steps, outcome) => {
+  expect(outcomeOf(steps, undefined, 0, LARGE_TABLE)).toContain(outcome);
+});
+
+test('a decline is not checked if the table has grown as much, or the machine is busier', () => {
+  const steps = declining([2, 5], 130);
+  expect(outcomeOf(steps)).toContain('growth of the data');
+  expect(outcomeOf(steps, becoming({ others: 1 }), 0, LARGE_TABLE)).toContain('other processes');
+});
+
+test('a rest beside a busy neighbour does not make a later decline last', () => {
+  const busyUntil300: RecoverySite['machineLoad'] = (fromUs) =>
+    fromUs >= 60 * SECOND_US && fromUs < 300 * SECOND_US ? { ...QUIET, others: 1 } : QUIET;
+  const steps = [...declining([2, 5], 130), ...declining([5], 50)];
+  expect(outcomeOf(steps, busyUntil300, 0, LARGE_TABLE)).toContain('too soon');
 });
 
 test('latency that rises with the data is not checked', () => {

@@ -72,6 +72,14 @@ interface Baseline {
   readonly machine: MachineLoad | undefined;
 }
 
+/** A stretch of the load, and what it is held against. */
+interface Comparison {
+  readonly stretch: Stretch;
+  readonly baseline: Baseline;
+  /** The load that shows which rare slow operations are normal. */
+  readonly healthy: LoadSample;
+}
+
 /** Judges the load of each period by its last stretch. It keeps nothing of single operations. */
 export class RecoveryPeriods {
   readonly judged: RecoveryPeriod[] = [];
@@ -84,6 +92,10 @@ export class RecoveryPeriods {
   private latestWindows: LoadSample[] = [];
   private undisturbed: Baseline[] = [];
   private baseline: Baseline | undefined = undefined;
+  /** Unlike `baseline`, it does not follow a cluster that loses a little at each fault. */
+  private first: Baseline | undefined = undefined;
+  /** The latest rests, while each has collapsed against the first baseline without a cause. */
+  private decline: Stretch | undefined = undefined;
   /** The load of the start, and of every period that has recovered. */
   private healthy: LoadSample = NO_LOAD;
   private isJudged = false;
@@ -110,7 +122,9 @@ export class RecoveryPeriods {
   replaceBaseline(sample: LoadSample, nowUs: number): void {
     this.undisturbed = [];
     this.healthy = sample;
-    this.addBaseline({ sample, machine: this.site.machineLoad?.(nowUs - sample.lengthUs, nowUs) });
+    this.first = { sample, machine: this.site.machineLoad?.(nowUs - sample.lengthUs, nowUs) };
+    this.decline = undefined;
+    this.addBaseline(this.first);
   }
 
   /** Whether the period has gone on for long enough to be judged. */
@@ -203,25 +217,63 @@ export class RecoveryPeriods {
     if (kind === 'start' || kind === 'disturbed' || this.isJudged) return;
     if (!stretch || !baseline || nowUs - sinceUs < STABLE_US) return;
     this.isJudged = true;
-    const { sample, fromUs, untilUs } = stretch;
+    const { sample, fromUs, untilUs, isCollapsed } = stretch;
     const machine = this.site.machineLoad?.(fromUs, untilUs);
-    const measure = collapseOf(sample, baseline.sample, this.usualUs(baseline));
-    const reason = this.whyUndecided(stretch, measure, baseline, machine);
+    const times = { kind, at: sinceUs / SECOND_US, until: nowUs / SECOND_US };
+    const recent = { stretch, baseline, healthy: this.healthy };
+    const hasRecovered = this.whyUndecided(recent, machine) === undefined && !isCollapsed;
+    // A cluster with a server less may be slower than a whole one that has already lost a little.
+    const decline =
+      hasRecovered && kind !== 'minority outage' && this.followDecline(stretch, machine);
+    this.record(times, decline || recent, machine);
+    if (hasRecovered) this.healthy = sumOf(this.healthy, sample);
+    if (kind === 'rest' && !isCollapsed && !this.stretches.interrupted)
+      this.addBaseline({ sample, machine });
+  }
+
+  /**
+   * The comparison with the first baseline, if the stretch has collapsed against that. That
+   * baseline may be a few lucky seconds, so even the fastest window must have collapsed.
+   */
+  private followDecline(
+    stretch: Stretch,
+    machine: MachineLoad | undefined,
+  ): Comparison | undefined {
+    const { first, decline: earlier } = this;
+    this.decline = undefined;
+    if (!first || !collapseOf(stretch.fastest, first.sample, this.usualUs(first))) return undefined;
+    const grownUs = Math.max(latencyUsOf(first.sample), this.growth.explainedLatencyUs);
+    const latest = { ...stretch, isCollapsed: true, grownUs };
+    const alone = { stretch: latest, baseline: first, healthy: first.sample };
+    // A rest that something else explains must not help a later one to count as lasting.
+    if (this.otherCause(alone, machine) !== undefined) return alone;
+    const { fromUs, servedUntilUs } = earlier ?? latest;
+    const sample = sumOf(earlier?.sample ?? NO_LOAD, latest.sample);
+    this.decline = { ...latest, fromUs, servedUntilUs, sample };
+    return { ...alone, stretch: this.decline };
+  }
+
+  private record(
+    times: Pick<RecoveryPeriod, 'kind' | 'at' | 'until'>,
+    comparison: Comparison,
+    machine: MachineLoad | undefined,
+  ): void {
+    const { stretch, baseline } = comparison;
+    const reason = this.whyUndecided(comparison, machine);
     const decided = stretch.isCollapsed ? 'collapsed' : 'recovered';
     const period: RecoveryPeriod = {
-      kind,
-      at: sinceUs / SECOND_US,
-      until: nowUs / SECOND_US,
-      load: figuresOf(sample),
+      ...times,
+      load: figuresOf(stretch.sample),
       baseline: figuresOf(baseline.sample),
       ...(reason === undefined ? { result: decided } : { result: 'not checked', reason }),
     };
     this.judged.push(period);
-    if (period.result === 'recovered') this.healthy = sumOf(this.healthy, sample);
-    if (kind === 'rest' && !stretch.isCollapsed && !this.stretches.interrupted)
-      this.addBaseline({ sample, machine });
-    if (period.result !== 'collapsed' || measure === undefined) return;
-    this.reportCollapse(period, measure, stretch);
+    const measure = this.measureOf(comparison);
+    if (period.result === 'collapsed' && measure) this.reportCollapse(period, measure, stretch);
+  }
+
+  private measureOf({ stretch, baseline }: Comparison): LoadMeasure | undefined {
+    return collapseOf(stretch.sample, baseline.sample, this.usualUs(baseline));
   }
 
   private reportCollapse(period: RecoveryPeriod, measure: LoadMeasure, stretch: Stretch): void {
@@ -230,25 +282,32 @@ export class RecoveryPeriods {
     const [before, since] = [describeLoad(period.baseline), describeLoad(period.load)];
     const quorum = period.kind === 'minority outage' ? ', although a quorum was left' : '';
     const failure = `${SUBJECTS[measure]} did not recover for ${span(untilUs - fromUs)}`;
+    const reference = stretch === this.decline ? 'at first' : 'undisturbed';
     this.collector.report('progress.recovery', fromUs, {
       variant: measure,
-      message: say`${failure} after ${after}${quorum}: ${since}; undisturbed: ${before}`,
+      message: say`${failure} after ${after}${quorum}: ${since}; ${reference}: ${before}`,
       evidence: symptom(before, since),
     });
   }
 
   private whyUndecided(
-    stretch: Stretch,
-    measure: LoadMeasure | undefined,
-    baseline: Baseline,
+    comparison: Comparison,
     machine: MachineLoad | undefined,
   ): string | undefined {
-    const { sample, isCollapsed } = stretch;
+    const { sample, isCollapsed } = comparison.stretch;
     if (this.site.machineLoad && !machine) return "the servers' machines are not visible";
     if (this.stretches.interrupted) return 'it ended too soon after a slowdown';
     if (!isCollapsed) return undefined;
     if (sample.lengthUs < LASTING_US) return 'it ended slow, but too soon to call that lasting';
+    return this.otherCause(comparison, machine);
+  }
+
+  /** Why a collapse may be no defect. */
+  private otherCause(comparison: Comparison, machine: MachineLoad | undefined): string | undefined {
+    const { stretch, baseline, healthy } = comparison;
+    const { sample } = stretch;
     const usualUs = this.usualUs(baseline);
+    const measure = this.measureOf(comparison);
     if (measure === undefined) return 'it was at the limit of a collapse';
     // Overload causes errors only through timeouts.
     const failsFast = sample.busyUs < sample.ended * THROUGHPUT_FACTOR * usualUs;
@@ -256,7 +315,7 @@ export class RecoveryPeriods {
     if (contentionExplains(sample)) return 'conflicting commits could explain the slowdown';
     if (growthExplains(stretch, baseline.sample, this.pausesUs))
       return 'the growth of the data could explain the slowdown';
-    if (chanceExplains(sample, this.healthy, usualUs))
+    if (chanceExplains(sample, healthy, usualUs))
       return 'the baseline was too short to have such rare slow operations';
     return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
   }

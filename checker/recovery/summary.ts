@@ -16,7 +16,7 @@ export interface RecoveryPeriod {
   readonly at: number;
   /** When it ended, in seconds from the start of the run. */
   readonly until: number;
-  /** The load at its end, since it last collapsed or recovered. */
+  /** The load at its end, since it last collapsed or recovered. A decline spans several rests. */
   readonly load: LoadFigures;
   /** The undisturbed period with which it was compared. */
   readonly baseline: LoadFigures;
