@@ -36,6 +36,7 @@
  * - Forced cancellation: at a random allocation, also after a spill, the quota drops to the size of
  *   that allocation. From v7.6 the statement stops there; before, it may still spill.
  */
+
 import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { MemoryChecker } from '../../checker/memory/memory-checker.ts';
@@ -46,15 +47,13 @@ import type { Deadline } from '../shared/client/deadline.ts';
 import { executeWithRetry } from '../shared/statements/setup.ts';
 import { MemorySearch } from './search.ts';
 import type { SearchKind } from './search-profile.ts';
+import { SEARCH_LIVENESS_US } from './search-profile.ts';
 
 export interface MemoryOptions {
   /** Statements that are generated per second; undefined: one right after the other. */
   readonly transfersPerSecond: number | undefined;
   readonly search: SearchKind;
 }
-
-/** Covers a statement that hangs at the heal, a restart, and new tables. */
-const LIVENESS_BOUND_US = 300 * SECOND_US;
 
 export class MemoryCase implements Case {
   readonly name = 'memory';
@@ -84,7 +83,7 @@ export class MemoryCase implements Case {
 
   async finish(ctx: CaseContext): Promise<void> {
     const { search } = this;
-    if (search === undefined || !(await proveProgress(search, LIVENESS_BOUND_US))) return;
+    if (search === undefined || !(await proveProgress(search, SEARCH_LIVENESS_US))) return;
     if (ctx.isVirtual) await search.continueUntilBreach();
     await search.cleanUp();
   }

@@ -114,3 +114,6 @@ export function smallSearch(kind: SearchKind): SearchProfile {
 export function largeSearch(kind: SearchKind): SearchProfile {
   return { ...ON_REAL_SERVER, isBasic: kind === 'basic' };
 }
+
+/** The liveness bound. It covers a statement that hangs at the heal, a restart, and new tables. */
+export const SEARCH_LIVENESS_US: number = 300 * SECOND_US;

@@ -17,6 +17,9 @@ const TIMEOUT_GRACE_US = 60 * SECOND_US;
 /** After PD has prepared, a hibernating leader may take 5 min more to contact its peers. */
 const REPAIR_US = START_US + 330 * SECOND_US;
 
+/** The longest that a rule of healing waits: for a region on which PD keeps working in vain. */
+export const LONGEST_REPAIR_US: number = OPERATORS_US + REPAIR_US;
+
 export function assessOperators({ operators }: PdSnapshot): HealingState {
   const pending = operators.flatMap(
     ({ identity, description, region, timeoutUs }): PendingViolation | [] => {

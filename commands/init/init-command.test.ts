@@ -12,6 +12,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
 import { readConfig, resolve } from '../../runner/request/resolve.ts';
+import { AUDITED_SEED_LIMITS } from '../../runner/servers/target.ts';
+import { parseDuration } from '../../runner/settings/duration.ts';
+import { FINAL_WAITS_US } from '../../runner/settings/final-waits.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { readArguments } from '../flags/arguments.ts';
 import { buildProgram } from '../program.ts';
@@ -48,6 +51,28 @@ describe('wavetank init', () => {
     ]);
   });
 
+  test.each([
+    ['a scheduled night', scheduled],
+    ['the longest manual run', (limit: unknown) => Number(/\d+/.exec(String(limit)))],
+  ])('for real servers, %s has time for the checks of the last seeds', async (night, minutesOf) => {
+    await wavetankIn(project, 'init', '--target=local');
+    const { on, jobs } = parse(readFileSync(at(WORKFLOW), 'utf8'));
+    const choice = on.workflow_dispatch.inputs.for;
+    const ledgerFor = night === 'a scheduled night' ? choice.default : choice.options.at(-1);
+    const job: Job = jobs.soak;
+    const limits = job.steps.flatMap(({ 'timeout-minutes': limit }) =>
+      limit === undefined ? [] : minutesOf(limit),
+    );
+    const lastSeedUs = 1000 * AUDITED_SEED_LIMITS.leastSeedMs + FINAL_WAITS_US;
+    const [short = 0, ledger = 0] = limits;
+    const needed = (time: string): number => (Number(parseDuration(time)) + lastSeedUs) / 60e6;
+    expect(short).toBeGreaterThan(needed(jobs.soak.env.SHORT_FOR));
+    expect(ledger).toBeGreaterThan(needed(ledgerFor));
+    expect(minutesOf(job['timeout-minutes'])).toBeGreaterThan(short + ledger);
+    // GitHub ends every job after six hours.
+    expect(minutesOf(job['timeout-minutes'])).toBeLessThanOrEqual(360);
+  });
+
   test('follows the target of an existing configuration, and says what that lacks', async () => {
     writeFileSync(at('harness.config.yaml'), 'target: local');
     expect((await wavetankIn(project, 'init')).stdout).toContain('to do: add known-tidb-defects');
@@ -79,7 +104,10 @@ describe('wavetank init', () => {
 
 interface Job {
   readonly 'timeout-minutes'?: number | string;
-  readonly steps: readonly { readonly run?: string }[];
+  readonly steps: readonly {
+    readonly run?: string;
+    readonly 'timeout-minutes'?: number | string;
+  }[];
 }
 
 const VARIABLES: Readonly<Record<string, string>> = {

@@ -1,6 +1,7 @@
 /** Turns the templates for the simulation into those for `--target local`. */
 
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
+import { AUDITED_SEED_LIMITS } from '../../runner/servers/target.ts';
 
 const TIDB_VERSION = 'v8.5.5';
 
@@ -27,12 +28,48 @@ const INSTALL_STEPS = `      - uses: actions/cache/restore@v5
         run: sudo apt-get update && sudo apt-get install -y faketime
 `;
 
+/** The `--for` of the template's soaks: the short one, and the ledger's by default and at most. */
+const SOAK_MINUTES = { short: 10, ledger: 20, longestLedger: 180 };
+/** For a soak to check its faults on a first cluster, and to write its report. */
+const AROUND_SEEDS_MINUTES = 3;
+/** For the job's other steps, such as the download of the servers. */
+const OTHER_STEPS_MINUTES = 10;
+
+/** A seed may begin just before the soak's time is up. It still gets its workload and its checks. */
+function stepMinutes(soakMinutes: number): number {
+  const { leastSeedMs, checksMs, graceMs } = AUDITED_SEED_LIMITS;
+  const lastSeedMinutes = Math.ceil((leastSeedMs + checksMs + graceMs) / 60_000);
+  return soakMinutes + lastSeedMinutes + AROUND_SEEDS_MINUTES;
+}
+
+function jobMinutes(ledgerMinutes: number): number {
+  return stepMinutes(SOAK_MINUTES.short) + stepMinutes(ledgerMinutes) + OTHER_STEPS_MINUTES;
+}
+
+function timeLimitEdits(): Edit[] {
+  const { short, ledger, longestLedger } = SOAK_MINUTES;
+  return [
+    [
+      /# It fits GitHub's free plan.*\n.*\n/,
+      `# A check may wait long for a broken cluster, so a night can take ${jobMinutes(ledger)} minutes. GitHub's free plan\n` +
+        '# for private repositories has 2,000 a month. It keeps 7 artifacts of up to 60 MB.\n',
+    ],
+    [
+      'Each soak may shrink its failures for 10 more minutes.',
+      "Each soak's last seed has time for the longest waits of its checks.",
+    ],
+    ['220 || 60', `${jobMinutes(longestLedger)} || ${jobMinutes(ledger)}`],
+    ['timeout-minutes: 23', `timeout-minutes: ${stepMinutes(short)}`],
+    ['193 || 33', `${stepMinutes(longestLedger)} || ${stepMinutes(ledger)}`],
+  ];
+}
+
 type Edit = readonly [pattern: string | RegExp, replacement: string];
 
 export function localWorkflow(template: string): string {
   return edited(template, [
     ['20 min of six-hour ledger runs', '20 min of the ledger, on real servers'],
-    ['about 1,050 minutes, at most 1,922', 'at most 1,922 minutes'],
+    ...timeLimitEdits(),
     ['      NIGHT: ', `      TIDB_VERSION: ${TIDB_VERSION}\n$&`],
     ['      - run: npm ci\n', `$&${INSTALL_STEPS}`],
     ['soak --seeds', 'soak --target local --seeds'],

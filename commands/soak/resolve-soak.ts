@@ -110,8 +110,9 @@ export async function resolveSoak(
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { pins, runTime } = folder.record.plan.swarm;
   const target = targetOf(pins);
-  const timeoutMs =
-    limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, target.soak.timeoutFactor * (runTime.toUs / 1000));
+  const { timeoutFactor, limits } = target.soak;
+  const neededMs = timeoutFactor * (runTime.toUs / 1000) + (limits?.checksMs ?? 0);
+  const timeoutMs = limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, neededMs);
   // Seeds on real servers would interfere with each other.
   const jobs = workers ?? (target.isSimulated ? availableParallelism() : 1);
   return { ...place, seeds, range, jobs, queue, target, timeoutMs, forMs, maxUnknown };

@@ -64,7 +64,7 @@ export function withSoakOptions(command: Command): Command {
     .option('--check-determinism', 'run each seed twice and compare the traces')
     .option(
       '--timeout <duration>',
-      `wall time limit for one seed (default: its longest run time, at least ${formatDuration(SOAK_DEFAULTS.timeoutMs * 1000)})`,
+      `wall time limit for one seed (default: its longest run time, at least ${formatDuration(SOAK_DEFAULTS.timeoutMs * 1000)}; more on real servers)`,
     )
     .option('--keep-passing', 'also save valid runs')
     .option('--no-shrink', 'do not shrink failures (shrinking takes at most 10m)')

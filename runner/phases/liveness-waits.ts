@@ -1,13 +1,13 @@
 /** The waits of the liveness phase, before and after the final reads. */
+
 import { SECOND_US } from '../../base/time-units.ts';
 import type { LivenessClock } from '../../cases/shared/client/liveness-clock.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
+import { MAX_SUPERVISION_US } from '../settings/final-waits.ts';
 import type { PhasesInput } from './input-and-result.ts';
 import type { ProgressProbe } from './progress-probe.ts';
 import type { TargetPhases } from './target-phases.ts';
 
-/** Longer than the time limit of a statement and that of its KILL. */
-const MAX_SUPERVISION_US = 240 * SECOND_US;
 /** A round of `long_waits` can put the TSO hours ahead, and a user's own skew years. */
 const MAX_TSO_WAIT_US = 12 * 3600 * SECOND_US;
 

@@ -7,16 +7,13 @@ import { RECOVERY_CHECK } from '../../checker/recovery/index.ts';
 import { isUnserved, type LoadSample } from '../../checker/recovery/load-sample.ts';
 import {
   type Condition,
-  LASTING_US,
   RecoveryPeriods,
   type SteadyLoad,
 } from '../../checker/recovery/periods.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
 import { CheckGuard, guardMethods } from '../../rules/guard.ts';
+import { LONGEST_FINAL_LOAD_US } from '../settings/final-waits.ts';
 import type { PhasesInput } from './input-and-result.ts';
-
-/** A collapse may begin late, and be interrupted. */
-const LONGEST_FINAL_LOAD_US = 2 * LASTING_US;
 
 const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long --think-time';
 

@@ -13,6 +13,7 @@ import { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { planWithAllTurns } from '../../nemesis/short-turns.ts';
 import { parseAddress, parseClusterAddress } from '../settings/address.ts';
 import { styleProblem, TIDB_SWITCHES } from '../settings/dimensions.ts';
+import { FINAL_WAITS_US } from '../settings/final-waits.ts';
 import {
   CLUSTER_SETTINGS,
   EVIDENCE_SETTINGS,
@@ -20,8 +21,17 @@ import {
   SIZED_FOR_SIMULATION,
   TARGET_SETTINGS,
 } from '../settings/setting-groups.ts';
-import type { RunTarget } from '../settings/target.ts';
+import type { RunTarget, SeedLimits } from '../settings/target.ts';
 import { DEFAULT_PROFILE } from '../settings/tidb-version.ts';
+
+/** A stopped run has to heal its faults, and a usual seed ends before it can be cut short. */
+const SEED_LIMITS: SeedLimits = { graceMs: 60_000, leastSeedMs: 600_000 };
+
+/** Only a cluster that Wavetank has started is audited, which takes most of the checks' time. */
+export const AUDITED_SEED_LIMITS: Required<SeedLimits> = {
+  ...SEED_LIMITS,
+  checksMs: FINAL_WAITS_US / 1000,
+};
 
 /** What holds for all real servers, unless `serversNamed` replaces it for their kind. */
 export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> = {
@@ -67,8 +77,7 @@ export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> 
   soak: {
     // The workload alone takes all of the run time.
     timeoutFactor: 2,
-    // A stopped run has to heal its faults, and a usual seed ends before it can be cut short.
-    limits: { graceMs: 60_000, leastSeedMs: 600_000 },
+    limits: SEED_LIMITS,
     styles: (version) => TXN_STYLES.filter((style) => !styleProblem(style, version)),
     switches: [],
   },
@@ -85,6 +94,7 @@ export const LOCAL: RunTarget = {
   refusedSettings: ['bugs', 'passwordFile', ...EVIDENCE_SETTINGS],
   soak: {
     ...SERVERS.soak,
+    limits: AUDITED_SEED_LIMITS,
     // Statements that are not prepared already run without that cache.
     switches: TIDB_SWITCHES.filter((name) => name !== 'tidb_enable_prepared_plan_cache'),
   },
@@ -101,7 +111,9 @@ export function serversNamed(name: string): RunTarget {
       (each) => !NODE_COUNTS.some((one) => one === each),
     );
     const place = { kind: 'file', path: name.slice(FILE_PREFIX.length) } as const;
-    return { ...SERVERS, name, place, topology: 'file', faults: 'external', refusedSettings };
+    // The file may describe servers that Wavetank starts.
+    const soak = { ...SERVERS.soak, limits: AUDITED_SEED_LIMITS };
+    return { ...SERVERS, name, place, topology: 'file', faults: 'external', refusedSettings, soak };
   }
   if (name.startsWith('kubernetes:')) {
     const place = { kind: 'kubernetes', cluster: parseClusterAddress(name) } as const;

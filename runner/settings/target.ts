@@ -79,14 +79,20 @@ export interface RunTarget {
   readonly notChecked: string;
 
   readonly soak: {
-    /** The wall time limit of a seed, as a multiple of the longest run time. */
+    /** The wall time limit of a seed without `checksMs`, as a multiple of the longest run time. */
     readonly timeoutFactor: number;
     /** See `SoakRequest`. */
-    readonly limits?: { readonly graceMs: number; readonly leastSeedMs: number };
+    readonly limits?: SeedLimits;
     /** The styles and the switches of TiDB from which a seed draws. */
     styles(version: string | undefined): TxnStyle[];
     readonly switches: readonly TidbSwitch[];
   };
+}
+
+export interface SeedLimits {
+  readonly graceMs: number;
+  readonly leastSeedMs: number;
+  readonly checksMs?: number;
 }
 
 type Place =

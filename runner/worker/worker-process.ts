@@ -35,6 +35,8 @@ export interface TaskLimits {
   readonly timeoutMs: number;
   /** Wall time between asking the worker to stop and killing it, in ms. */
   readonly graceMs?: number | undefined;
+  /** Wall time that a run may take to heal and check once it was asked to finish, in ms. */
+  readonly checksMs?: number | undefined;
   /** When aborted, with a {@link FinishReason}, a run ends its workload, heals and checks. */
   readonly finish?: AbortSignal;
   /** When aborted, the worker is asked to stop. */
@@ -59,8 +61,8 @@ export type TaskEnd =
 
 /** Time for a stopped worker to check and save its run; wall ms. */
 const GRACE_MS = 10_000;
-/** Wall time that a run may take to heal and check once it was asked to finish, in ms. */
-const FINISH_MS = 15 * 60 * 1000;
+/** The default of `checksMs`. */
+const CHECKS_MS = 15 * 60 * 1000;
 
 /** How much of the end of a worker's standard error is kept. */
 const STDERR_CHARS = 100_000;
@@ -93,7 +95,8 @@ export class WorkerProcess {
 
   /** Never rejects: a worker failure is a result. The process may have exited by then. */
   async perform(task: WorkerTask, limits: TaskLimits): Promise<TaskEnd> {
-    const { timeoutMs, graceMs = GRACE_MS, finish, stop, kill, reached } = limits;
+    const { timeoutMs, graceMs = GRACE_MS, checksMs = CHECKS_MS } = limits;
+    const { finish, stop, kill, reached } = limits;
     this.tasks++;
     this.stderr = '';
     let late: string | undefined;
@@ -111,7 +114,7 @@ export class WorkerProcess {
     const timeouts = [limitTo(timeoutMs, `no result within ${timeoutMs / 1000} s of wall time`)];
     const finishEarly = (): void => {
       this.send(finish?.reason as FinishReason);
-      timeouts.push(limitTo(FINISH_MS, `no result ${FINISH_MS / 1000} s after the workload's end`));
+      timeouts.push(limitTo(checksMs, `no result ${checksMs / 1000} s after the workload's end`));
     };
     const answer = new Promise<TaskEnd>((resolve) => {
       this.answered = (message) => {

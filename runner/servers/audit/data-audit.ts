@@ -12,17 +12,11 @@ import { messageOf } from '../../../checker/error-message.ts';
 import type { ServerAudit, StoreChecksums, TableScan } from '../../../checker/server-audit.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { CheckGuard } from '../../../rules/guard.ts';
+import { AUDIT_PATIENCE_US, LEADER_PATIENCE_US } from '../../settings/final-waits.ts';
 import { type CaseTable, quoted, tablesOfCase } from '../connect/case-tables.ts';
 import { type PdApi, type PdRegion, votersOf } from '../connect/pd-api.ts';
 import { inSession } from '../connect/server-queries.ts';
 
-/** For each step. Several times the TTL of a lock, and the time of an election. */
-const PATIENCE_US = 120 * SECOND_US;
-/**
- * After a restart, a store may report that it is busy for up to 5 min, and PD then gives it no
- * leader. Source: `check_store_is_busy_on_apply` in TiKV's `raftstore/src/store/fsm/store.rs`.
- */
-const LEADER_PATIENCE_US = 300 * SECOND_US + PATIENCE_US;
 const RETRY_US = SECOND_US / 2;
 
 const NO_SCHEDULING = {
@@ -156,7 +150,7 @@ export class DataAudit {
 
   private async retried<T>(
     attempt: () => Promise<T>,
-    { isTransient = () => true, patienceUs = PATIENCE_US }: Retries = {},
+    { isTransient = () => true, patienceUs = AUDIT_PATIENCE_US }: Retries = {},
   ): Promise<T> {
     const { cluster } = this;
     for (const untilUs = cluster.nowUs() + patienceUs; ; await cluster.sleep(RETRY_US)) {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
+import { LONGEST_REPAIR_US } from '../../../checker/healing/repairs.ts';
 import { PdError } from '../connect/pd-api.ts';
+import { AUDITED_SEED_LIMITS } from '../target.ts';
 import { HealingAudit, type HealingServers } from './healing-audit.ts';
 
 /** Times are seconds after the heal. */
@@ -116,7 +118,21 @@ test.each<[string, string, Behaviour]>([
   ['a peer that stays pending', 'replicas', { pendingUntil: NEVER }],
   ['an operator that outlasts its timeout', 'operators', { operatorUntil: NEVER }],
 ])('%s violates the rule on %s', async (_, rule, behaviour) => {
-  expect((await audit(behaviour)).rule).toBe(`cluster.healing.${rule}`);
+  const result = await audit(behaviour);
+  expect(result.rule).toBe(`cluster.healing.${rule}`);
+  expect(result.seconds).toBeLessThan(LONGEST_REPAIR_US / SECOND_US);
+});
+
+test('a PD that repairs regions in vain is invalid before a local soak stops the seed', async () => {
+  let created = 0;
+  const operators = async (): Promise<string[]> =>
+    [0, 1, 2, 3].map((region) =>
+      OPERATOR.replace('region:3', `region:${region}`).replace('…', String(created++)),
+    );
+  const { verdict, rule, seconds } = await audit({ pendingUntil: NEVER, pd: { operators } });
+  expect([verdict, rule]).toEqual(['invalid', 'cluster.healing.replicas']);
+  expect(Math.floor(seconds)).toBe(LONGEST_REPAIR_US / SECOND_US);
+  expect(1000 * seconds).toBeLessThan(AUDITED_SEED_LIMITS.checksMs);
 });
 
 test.each<[string, Behaviour]>([
