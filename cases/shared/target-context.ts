@@ -9,6 +9,8 @@ export interface TargetContext {
   readonly simulatedSql?: SqlSupport | undefined;
   readonly missingSql?: readonly SqlFeature[] | undefined;
   readonly avoidedDefects?: readonly AvoidedDefect[];
+  /** The defects that the server's version is known to lack. A case need not keep clear of them. */
+  readonly absentDefects?: readonly AvoidedDefect[];
   /** How long after a failover a client returns to its first node; absent: never. */
   readonly failbackUs?: number;
   /** How many of so many clients may scan their table at the same time. */
@@ -25,7 +27,8 @@ export type AvoidedDefect =
   | 'corrupting upsert'
   | 'stale plan'
   | 'missed duplicate'
-  | 'incomplete index';
+  | 'incomplete index'
+  | 'reversed ranges';
 
 /** The SQL that only some simulated versions have. All support the rest of what cases generate. */
 export interface SqlSupport {
@@ -42,4 +45,8 @@ type SqlFeature =
 
 export function supports(target: Pick<TargetContext, 'missingSql'>, feature: SqlFeature): boolean {
   return !target.missingSql?.includes(feature);
+}
+
+export function mayHave(target: Pick<TargetContext, 'absentDefects'>, defect: AvoidedDefect): boolean {
+  return !target.absentDefects?.includes(defect);
 }

@@ -12,7 +12,7 @@ import { changesSchema, rejectMissingStyles } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
-import { defectsToAvoid } from '../settings/target.ts';
+import { absentDefects, defectsToAvoid } from '../settings/target.ts';
 import {
   assertHasQuota,
   RESERVED_CONNECTIONS,
@@ -98,6 +98,7 @@ export async function assembleTarget(
       ...target.context,
       verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
       avoidedDefects: defectsOfRun(target, world.version, options),
+      absentDefects: absentDefects(target, world.version.name),
     },
     rate,
     ...panicPolicyOf(options),

@@ -61,12 +61,15 @@ export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> 
     // An upsert from a query assigns the wrong columns during a schema change.
     'corrupting upsert': (version) => isAffected(version, CORRUPTING_UPSERT),
     // Without the metadata lock, a cached plan misses writes (TiDB issue 64351).
-    'stale plan': (version) => isAffected(version, { since: 'v8.3.0' }),
+    'stale plan': (version) => isAffected(version, { since: 'v8.3.0', fixedIn: ['v9.0.0'] }),
     // The deferred uniqueness check is omitted for a key that is already locked.
     'missed duplicate': (version) => isAffected(version, { since: 'v6.3.0' }),
     // A transaction that begins during a backfill, and takes its metadata lock after it, reads the
     // incomplete index. Clients avoid that by using their table at once after BEGIN.
     'incomplete index': (version) => hasFeature(version, 'tidb_enable_metadata_lock'),
+    // A descending scan beside a write buffer reverses its ranges while it sends them. Earlier
+    // releases never read that buffer backwards (TiDB issue 45314).
+    'reversed ranges': (version) => isAffected(version, { since: 'v7.3.0' }),
   },
 
   product: 'real servers',

@@ -127,6 +127,12 @@ export function defectsToAvoid(
   return defects.filter((defect) => avoidedDefects[defect]?.(version));
 }
 
+/** The defects that a version lacks, whatever a run expects. */
+export function absentDefects({ avoidedDefects }: RunTarget, version: string | undefined): AvoidedDefect[] {
+  const defects = Object.keys(avoidedDefects) as AvoidedDefect[];
+  return defects.filter((defect) => !avoidedDefects[defect]?.(version));
+}
+
 /** The name of a target that is valid in any folder. */
 export function absoluteName(
   { name, place }: RunTarget,

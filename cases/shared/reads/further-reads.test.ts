@@ -1,10 +1,17 @@
 import { expect, test } from 'vitest';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
+import type { ClientReports } from '../../../runner/phases/client-reports.ts';
+import { UNWATCHED } from '../../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../../runner/phases/run-phases.ts';
 import { drain } from '../../../runner/run/drain.ts';
+import { resolveOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
+import { assemble } from '../../../runner/simulation/assemble.ts';
+import { observedSource } from '../../../runner/simulation/simulated-connection.ts';
 import { runInMemory } from '../../../testing/run-in-memory.ts';
 import type { CaseName } from '../../index.ts';
 import { WrappedSession } from '../client/wrapped-session.ts';
+import type { AvoidedDefect } from '../target-context.ts';
 
 const SHORT: Settings = {
   tidb: 1,
@@ -78,4 +85,30 @@ test('only further reads show a bank that a point get misses its own writes', as
   const seeded: Settings = { bugs: ['sql.ownWritesUnseen'], txnMode: 'optimistic', concurrency: 1 };
   expect(await causeOf('bank', { ...seeded, txnStyles: [] })).toBe('');
   expect(await causeOf('bank', seeded)).toContain('missed its own write');
+});
+
+/** Counts the descending scans of several ranges that follow a write of their transaction. */
+async function reversedScans(absentDefects: readonly AvoidedDefect[]): Promise<number> {
+  const options = resolveOptions('bank', { ...SHORT, txnMode: 'optimistic' }, () => '1');
+  const input = assemble(options, UNWATCHED, drain);
+  let scans = 0;
+  const connect = async (): Promise<Session> => {
+    const session = await input.cluster.source.connect();
+    let hasWritten = false;
+    const execute: Session['execute'] = (sql, params) => {
+      hasWritten = /^UPDATE/.test(sql) || (hasWritten && !/^(?:COMMIT|ROLLBACK)$/.test(sql));
+      if (hasWritten && / IN \(.* DESC/.test(sql)) scans++;
+      return session.execute(sql, params);
+    };
+    return Object.assign(new WrappedSession(session), { execute });
+  };
+  const reports = input.reports as ClientReports;
+  const source = observedSource(input.cluster, reports, { nodeCount: 1, connect });
+  await runPhases({ ...input, source, context: { ...input.context, absentDefects } });
+  return scans;
+}
+
+test('further reads reverse several ranges after a write only where that is no known defect', async () => {
+  expect(await reversedScans([])).toBe(0);
+  expect(await reversedScans(['reversed ranges'])).toBeGreaterThan(0);
 });

@@ -7,7 +7,7 @@ import { ifDeclared } from '../client/responses.ts';
 import type { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { TxnTraits } from '../styles/index.ts';
 import type { RowWrite } from '../styles/write-forms.ts';
-import { supports } from '../target-context.ts';
+import { mayHave, supports } from '../target-context.ts';
 import { evaluated, type ReadTable } from './index.ts';
 import { drawQuery, type RowQuery } from './queries.ts';
 
@@ -67,8 +67,8 @@ export class FurtherReads {
     const visibility = query?.lock && this.isPessimistic ? 'locked' : kind;
     if (query === undefined || !this.isSupported(visibility)) return;
     // A plan that is cached without a metadata lock misses own writes (TiDB issue 64351).
-    const isUncached =
-      query.isUncached || this.isStale || (table.lacksMetadataLock === true && written.length > 0);
+    const mayMissWrites = table.lacksMetadataLock === true && mayHave(client.ctx, 'stale plan');
+    const isUncached = query.isUncached || this.isStale || (mayMissWrites && written.length > 0);
     const read = await table.read(
       (sql, possible) => txn.send(sql, possible),
       { ...query, isUncached },
@@ -104,7 +104,8 @@ export class FurtherReads {
     if (rows.length === 0) return undefined;
     let query = drawQuery(client, table, rows, mayExceed);
     // Beside a write buffer, TiDB reverses the ranges of such a scan while it is sending them.
-    if (!isReadOnly && query.order && query.anyOf.length > 1)
+    const mayReverse = !isReadOnly && mayHave(client.ctx, 'reversed ranges');
+    if (mayReverse && query.order && query.anyOf.length > 1)
       query = { ...query, order: { ...query.order, isDescending: false } };
     if (!locks) return query;
     const isHeld = query.nearby.every((row) => this.written.includes(table.layout.keyOf(row)));
