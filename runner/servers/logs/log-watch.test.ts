@@ -78,3 +78,18 @@ test("a log counts as examined only if it names the sweep's connection", () => {
   };
   expect([stateAfter(7), stateAfter(77)]).toEqual(['examined', 'doubtful']);
 });
+
+test.each([
+  ['an empty file that is removed before the first line is no gap', '', undefined],
+  ['a file with lines that is removed is a gap', line('["a line"]'), expect.any(String)],
+])('%s', (_title, text, gap) => {
+  const path = join(folder, `start-${text.length}.log`);
+  writeFileSync(path, text);
+  const { log } = new LogWatch(path);
+  rmSync(path);
+  log.read();
+  writeFileSync(path, line(`${PANICKED} ${NIL_POINTER}`));
+  log.flush();
+  expect(log.gap).toEqual(gap);
+  expect(log.take('panic')).toHaveLength(1);
+});

@@ -8,6 +8,8 @@ export class RotatingTail {
   hasGap = false;
   private file: Stats | undefined;
   private tail: LogTail;
+  /** TiDB creates and removes an empty file at its first start, which loses no line. */
+  private hasHadLines = false;
 
   constructor(
     private readonly path: string,
@@ -22,13 +24,15 @@ export class RotatingTail {
     const file = statSync(path, { throwIfNoEntry: false });
     if (file === undefined && !existsSync(dirname(path))) return;
     this.file = file;
+    this.hasHadLines ||= old !== undefined && old.size > 0;
     if (old !== undefined && (file?.ino !== old.ino || file.size < old.size)) {
       // The servers rename a full file, so the rest of its lines are still in the folder.
       const renamed = readdirSync(dirname(path))
         .map((name) => join(dirname(path), name))
         .find((other) => statSync(other, { throwIfNoEntry: false })?.ino === old.ino);
-      if (renamed === undefined || file?.ino === old.ino) this.hasGap = true;
-      else this.tail.read(sink, renamed);
+      const isLost = renamed === undefined && this.hasHadLines;
+      if (isLost || file?.ino === old.ino) this.hasGap = true;
+      else if (renamed !== undefined) this.tail.read(sink, renamed);
       this.tail.finish(sink);
       this.tail = new LogTail(path);
     }
