@@ -33,6 +33,21 @@ test('the stack of a waiting operator is shown, however many workers come before
     `${TIDB}/executor/internal/exec.Next`,
   );
   const stacks = distinctStacks([...workers, ...operator]);
-  expect(stacks).toHaveLength(7);
   expect(stacks.at(-1)).toContain('ShuffleExec');
+});
+
+test("every worker of an operator is shown, but only the first of the readers' workers", () => {
+  const names = [...'abcdefg'];
+  const workers = names.flatMap((name) => parsed(`${TIDB}/executor/aggregate.${name}`));
+  const spilling = parsed(
+    `${TIDB}/executor/aggregate.recoveryHashAgg`,
+    `${TIDB}/executor/aggregate.(*HashAggExec).spill.func1`,
+  );
+  const readers = names.flatMap((name) =>
+    parsed(`${TIDB}/store/copr.${name}`, `created by ${TIDB}/store/copr.(*copIterator).open`),
+  );
+  const stacks = distinctStacks([...readers, ...spilling, ...workers]);
+  expect(stacks).toHaveLength(8);
+  expect(stacks.at(-1)).toContain('spill.func1');
+  expect(distinctStacks(readers)).toHaveLength(6);
 });

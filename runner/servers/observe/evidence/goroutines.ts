@@ -80,8 +80,8 @@ function isCalledBySession(frames: string): boolean {
 const STACKS_SHOWN = 6;
 
 /**
- * Each distinct stack once, with its number: the connection's, then operators', then readers'. No
- * operator's is left out, because the lowest one that waits may be the cause.
+ * Each distinct stack once, with its number: the connection's, then operators', then readers'. Only
+ * readers' are left out: the lowest operator that waits, or one of its workers, may be the cause.
  */
 export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
   const rankOf = ({ role, stack }: Goroutine): string => {
@@ -89,6 +89,6 @@ export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
   };
   const ordered = goroutines.toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
   return [...groupBy(ordered, ({ stack }) => stack)]
-    .filter(([stack], at) => at < STACKS_SHOWN || callsOperator(stack))
+    .filter(([stack], at) => at < STACKS_SHOWN || callsOperator(stack) || !isPassiveWorker(stack))
     .map(([stack, { length }]) => stack.replace('goroutine ', `goroutine ×${length} `));
 }
