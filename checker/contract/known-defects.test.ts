@@ -71,3 +71,31 @@ test('every example script belongs to one defect, and begins with its signature'
     ).toBe(true);
   }
 });
+
+test('the panic of a result set that KILL has closed is known until its fix', () => {
+  const killed = (version: string): ContractFinding =>
+    finding('session panic: executor.recordSet.NewChunk', {
+      version,
+      observed: 'runtime error: invalid memory address or nil pointer dereference',
+      stack: 'executor.(*recordSet).NewChunk\nresultset.(*tidbResultSet).NewChunk',
+    });
+  expect([killed('v8.5.6'), killed('v9.0.0')].map(issueOf)).toEqual([64618, undefined]);
+});
+
+test('a hung aggregation is known only if a worker of its spill cannot send its error', () => {
+  const goroutine = (state: string, ...functions: string[]): string =>
+    [`goroutine ×1 [${state}]:`, ...functions.map((name) => `${name}\n\tfile.go:1`)].join('\n');
+  const isKnown = (version: string, ...stacks: string[]): boolean => {
+    const hang = finding('hang: aggregate.HashAggExec.Close', {
+      version,
+      stack: stacks.join('\n\n'),
+    });
+    return withKnownDefect(hang).knownDefect !== undefined;
+  };
+  const [sender, worker] = ['aggregate.recoveryHashAgg', 'aggregate.(*HashAggExec).spill.func1'];
+  expect(isKnown('v8.5.3', goroutine('chan send', sender, worker))).toBe(true);
+  expect(isKnown('v7.5.7', goroutine('chan send', sender, worker))).toBe(false);
+  expect(isKnown('v8.5.3', goroutine('chan send', sender), goroutine('select', worker))).toBe(
+    false,
+  );
+});

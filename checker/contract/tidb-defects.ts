@@ -148,6 +148,15 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /executor:(?:8175|1317)/ },
   },
   {
+    signatures: ['session panic: executor.recordSet.NewChunk'],
+    description:
+      'KILL QUERY closes a result set before its first chunk, and the session then dereferences nil (v8.5.3).',
+    issue: 64618,
+    // Pull request 69383, of June 2026.
+    fixedIn: ['v9.0.0'],
+    needs: { observed: /nil pointer/, stack: /\(\*tidbResultSet\)\.NewChunk/ },
+  },
+  {
     signatures: ['session panic: chunk.DataInDiskByRows.Add'],
     description:
       'A cursor that fills the temporary storage loses its connection. Before v8.5.2 it also leaves its files.',
@@ -239,6 +248,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     remark: 'it is similar',
     since: 'v8.0.0',
     needs: { hasFullStorage: true, circumstance: 'possible spill' },
+  },
+  {
+    signatures: ['hang: aggregate.HashAggExec.Close'],
+    description:
+      'An aggregation hangs if the workers of its spill fail more often than its result channel can hold, as when they spill a NULL of a JSON aggregate (v8.5.3; the cause is from the source).',
+    since: 'v8.0.0',
+    needs: { stack: /\[chan send\]:\n(?:.+\n)*?.*\(\*HashAggExec\)\.spill\.func/ },
   },
   {
     signatures: ['hang: executor.ShuffleExec.Next', 'hang: executor.shuffleReceiver.Next'],
