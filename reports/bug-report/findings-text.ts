@@ -11,13 +11,26 @@ import { oneLine } from '../text/terminal.ts';
 
 /** `3 findings: 2 new, 1 expected, worst first`. */
 export function findingsHeading(findings: readonly BriefFinding[]): string {
-  const expected = findings.filter(({ isExpected }) => isExpected).length;
-  const known = findings.filter(({ knownDefect }) => knownDefect).length;
+  const expected = findings.filter(({ isExpected }) => isExpected);
+  const unexpected = findings.filter(({ isExpected }) => !isExpected);
+  const known = knownAmong(findings);
   const all = counted(findings.length, 'finding');
-  const counts =
-    expected === 0 ? all : `${all}: ${findings.length - expected} new, ${expected} expected`;
-  if (known === 0) return `${counts}, worst first`;
-  return `${counts}, ${known} known in TiDB${known < findings.length ? ', the others first' : ''}`;
+  const order = known === 0 ? ', worst first' : known < findings.length ? ', the others first' : '';
+  if (expected.length === 0)
+    return `${all}${known === 0 ? '' : `, ${known} known in TiDB`}${order}`;
+  const parts = `${groupText(unexpected, 'new')}, ${groupText(expected, 'expected')}`;
+  return `${all}: ${parts}${known === 0 ? order : ''}`;
+}
+
+function knownAmong(findings: readonly BriefFinding[]): number {
+  return findings.filter(({ knownDefect }) => knownDefect).length;
+}
+
+/** The known findings are a part of the group, and must not look like a further one. */
+function groupText(findings: readonly BriefFinding[], name: string): string {
+  const known = knownAmong(findings);
+  const share = known === findings.length ? 'all' : `${known} of them`;
+  return `${findings.length} ${name}${known === 0 ? '' : ` (${share} known in TiDB)`}`;
 }
 
 /** A line for each finding, for the terminal; none without findings. */
