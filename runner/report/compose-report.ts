@@ -109,7 +109,9 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     series: result.series,
     ...(memory === undefined ? {} : { memory }),
     ...(result.contract && { contract: { ...result.contract, findings, origin } }),
-    checks: result.checks.map((check) => withSpillBlamed(check, result.memory)),
+    checks: result.checks.map((check) =>
+      withServerLogs(withSpillBlamed(check, result.memory), input.logs),
+    ),
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
     ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs.sample) }),
