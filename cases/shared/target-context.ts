@@ -47,6 +47,9 @@ export function supports(target: Pick<TargetContext, 'missingSql'>, feature: Sql
   return !target.missingSql?.includes(feature);
 }
 
-export function mayHave(target: Pick<TargetContext, 'absentDefects'>, defect: AvoidedDefect): boolean {
+export function mayHave(
+  target: Pick<TargetContext, 'absentDefects'>,
+  defect: AvoidedDefect,
+): boolean {
   return !target.absentDefects?.includes(defect);
 }

@@ -35,7 +35,7 @@ const AROUND_SEEDS_MINUTES = 3;
 /** For the job's other steps, such as the download of the servers. */
 const OTHER_STEPS_MINUTES = 10;
 
-/** A seed may begin just before the soak's time is up. It still gets its workload and its checks. */
+/** A seed may begin just before the soak's time is up. It still gets its workload and checks. */
 function stepMinutes(soakMinutes: number): number {
   const { leastSeedMs, checksMs, graceMs } = AUDITED_SEED_LIMITS;
   const lastSeedMinutes = Math.ceil((leastSeedMs + checksMs + graceMs) / 60_000);

@@ -14,7 +14,10 @@ test('an eighth of the clients of real servers may scan at once, but at least tw
 test.each([
   ['v6.1.7', ['corrupting upsert']],
   ['v7.5.0', ['corrupting upsert', 'missed duplicate', 'incomplete index', 'reversed ranges']],
-  ['v8.5.3', ['corrupting upsert', 'stale plan', 'missed duplicate', 'incomplete index', 'reversed ranges']],
+  [
+    'v8.5.3',
+    ['corrupting upsert', 'stale plan', 'missed duplicate', 'incomplete index', 'reversed ranges'],
+  ],
   ['v9.0.0', ['corrupting upsert', 'missed duplicate', 'incomplete index', 'reversed ranges']],
 ])('a run that expects the known defects avoids those that %s has', (version, defects) => {
   expect(defectsToAvoid(LOCAL, version, [KNOWN_DEFECTS])).toEqual(defects);

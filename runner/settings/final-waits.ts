@@ -13,7 +13,7 @@ export const LONGEST_FINAL_LOAD_US: number = 2 * LASTING_US;
 /** Longer than the time limit of a statement and that of its KILL. */
 export const MAX_SUPERVISION_US: number = 240 * SECOND_US;
 
-/** For each step of the data audit. Several times the TTL of a lock, and the time of an election. */
+/** For each step of the data audit: several times a lock's TTL, and the time of an election. */
 export const AUDIT_PATIENCE_US: number = 120 * SECOND_US;
 
 /**

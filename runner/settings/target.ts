@@ -128,7 +128,10 @@ export function defectsToAvoid(
 }
 
 /** The defects that a version lacks, whatever a run expects. */
-export function absentDefects({ avoidedDefects }: RunTarget, version: string | undefined): AvoidedDefect[] {
+export function absentDefects(
+  { avoidedDefects }: RunTarget,
+  version: string | undefined,
+): AvoidedDefect[] {
   const defects = Object.keys(avoidedDefects) as AvoidedDefect[];
   return defects.filter((defect) => !avoidedDefects[defect]?.(version));
 }

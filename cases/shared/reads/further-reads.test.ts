@@ -108,7 +108,7 @@ async function reversedScans(absentDefects: readonly AvoidedDefect[]): Promise<n
   return scans;
 }
 
-test('further reads reverse several ranges after a write only where that is no known defect', async () => {
+test('further reads reverse several ranges after a write only where that is safe', async () => {
   expect(await reversedScans([])).toBe(0);
   expect(await reversedScans(['reversed ranges'])).toBeGreaterThan(0);
 });

@@ -123,7 +123,7 @@ test.each<[string, string, Behaviour]>([
   expect(result.seconds).toBeLessThan(LONGEST_REPAIR_US / SECOND_US);
 });
 
-test('a PD that repairs regions in vain is invalid before a local soak stops the seed', async () => {
+test('a PD that repairs in vain is invalid before a local soak stops the seed', async () => {
   let created = 0;
   const operators = async (): Promise<string[]> =>
     [0, 1, 2, 3].map((region) =>
