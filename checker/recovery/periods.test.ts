@@ -93,6 +93,11 @@ const LARGE_TABLE = 1_000_000;
 test.each<[string, Step[], string]>([
   ['losses that add up over several faults are a collapse', declining([2, 5], 130), 'throughput'],
   ['short rests add up to a lasting decline', declining([2, 5, 5, 5], 50), 'throughput'],
+  [
+    'a decline includes the windows that were slower still',
+    [...declining([2], 130), ...declining([10], 80), rest(50, { perSecond: 4, ms: 500 })],
+    'throughput',
+  ],
   ['one short rest proves no decline', declining([2, 5], 50), 'too soon'],
   ['a rest at the first speed ends a decline', declining([2, 4, 4, 1, 4], 50), 'too soon'],
   ['a loss that does not add up is no decline', declining([2, 2, 2], 130), 'recovered'],

@@ -89,6 +89,8 @@ export class RecoveryPeriods {
   window: LoadSample = { ...NO_LOAD };
   condition: Condition = 'start';
   private readonly stretches = new Stretches();
+  /** The same windows, divided by their comparison with the first baseline. */
+  private readonly againstFirst = new Stretches();
   private latestWindows: LoadSample[] = [];
   private undisturbed: Baseline[] = [];
   private baseline: Baseline | undefined = undefined;
@@ -162,6 +164,7 @@ export class RecoveryPeriods {
     this.condition = condition;
     this.sinceUs = nowUs;
     this.stretches.clear();
+    this.againstFirst.clear();
     this.isJudged = false;
   }
 
@@ -208,6 +211,7 @@ export class RecoveryPeriods {
     this.measureGrowth(baselineUs);
     const grownUs = Math.max(baselineUs, this.growth.explainedLatencyUs);
     const stretch = this.stretches.add(window, isCollapsed, nowUs, grownUs);
+    this.againstFirst.add(window, this.hasDeclined(window), nowUs, grownUs);
     if (isCollapsed && stretch.sample.lengthUs >= LONGEST_COLLAPSE_US) this.judge(nowUs);
   }
 
@@ -241,9 +245,10 @@ export class RecoveryPeriods {
   ): Comparison | undefined {
     const { first, decline: earlier } = this;
     this.decline = undefined;
-    if (!first || !collapseOf(stretch.fastest, first.sample, this.usualUs(first))) return undefined;
+    const slow = this.againstFirst.latest;
+    if (!first || !slow?.isCollapsed || !this.hasDeclined(stretch.fastest)) return undefined;
     const grownUs = Math.max(latencyUsOf(first.sample), this.growth.explainedLatencyUs);
-    const latest = { ...stretch, isCollapsed: true, grownUs };
+    const latest = { ...slow, grownUs };
     const alone = { stretch: latest, baseline: first, healthy: first.sample };
     // A rest that something else explains must not help a later one to count as lasting.
     if (this.otherCause(alone, machine) !== undefined) return alone;
@@ -251,6 +256,11 @@ export class RecoveryPeriods {
     const sample = sumOf(earlier?.sample ?? NO_LOAD, latest.sample);
     this.decline = { ...latest, fromUs, servedUntilUs, sample };
     return { ...alone, stretch: this.decline };
+  }
+
+  private hasDeclined(window: LoadSample): boolean {
+    const { first } = this;
+    return first !== undefined && !!collapseOf(window, first.sample, this.usualUs(first));
   }
 
   private record(
