@@ -34,6 +34,7 @@ const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
     'state.pd.follower',
   ],
   'PD operators': ['pd.operators', 'pd.steps'],
+  'fresh timestamps': ['tso.fresh', 'requests.fresh-snapshot'],
   'timestamp window': ['tso.increasing', 'tso.saved', 'tso.window'],
   commit_ts: [
     'txn.order',
@@ -48,6 +49,7 @@ const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
     'txn.client.write-locks',
     'state.locks.written',
     'state.locks.selected',
+    'requests.for-update-locks',
   ],
   'conflict check': ['txn.decision.write-conflict', 'txn.decision.lost-lock'],
   'records of a command': [
@@ -55,6 +57,7 @@ const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
     'txn.decision.prewrite-response',
     'txn.lock.write-record',
   ],
+  'mutations of a commit': ['txn.client.mutations', 'requests.rows-sent'],
   rollback: ['txn.lock.rollback', 'txn.decision.rollback'],
   'lock TTL': ['txn.client.ttl', 'txn.decision.lock-ttl', 'txn.decision.heartbeat'],
   'commit outcome': ['txn.client.outcome', 'requests.commit-confirmed', 'truth.outcomes'],
@@ -65,6 +68,7 @@ const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
     'quota.audit.chain',
     'quota.audit.trigger',
     'quota.order.no-action',
+    'quota.order.rate-limit',
     'quota.order.cancel-last',
     'quota.overshoot',
   ],

@@ -87,6 +87,19 @@ describe('a symptom', () => {
     expect(failuresOf(runs)).toEqual(['2 requests.fresh-snapshot']);
   });
 
+  test.each(['requests.for-update-locks', 'requests.no-overwrite'])(
+    'that a replay has traced to %s stays with the invariant that its run violates too',
+    (rule) => {
+      const replayed = [
+        'bank.balances',
+        'state.locks.selected',
+        sampleViolation(rule, { isTraced: true }),
+      ];
+      const failures = failuresOf([replayed, ['state.locks.selected']]);
+      expect(failures).toEqual([expect.stringMatching(/^2 /)]);
+    },
+  );
+
   test('does not follow a leak or a broken memory rule, which cannot lose a transfer', () => {
     expect(failuresOf([['memory.baseline', 'quota.overshoot', LOST]])).toContain(`1 ${LOST}`);
   });

@@ -134,10 +134,14 @@ function isOfMemory({ component }: ViolationSummary): boolean {
   return component === 'memory';
 }
 
-/** Causes come before symptoms, and a general finding before one with more conditions. */
+/**
+ * Causes come before symptoms, and a general finding before one with more conditions. Only some
+ * runs are replayed, so a traced cause comes after those that every run can show.
+ */
 function precedence<Run>([{ cause }]: GroupedFailure<Run>): number {
   const { sufficient, possible } = relatedKeys(cause);
-  return isFollower(cause) ? Number.MAX_SAFE_INTEGER : sufficient.length + possible.length;
+  if (isFollower(cause)) return Number.MAX_SAFE_INTEGER;
+  return cause.isTraced ? Number.MAX_SAFE_INTEGER - 1 : sufficient.length + possible.length;
 }
 
 function followsFrom<Run>(failure: GroupedFailure<Run>, origin: GroupedFailure<Run>): boolean {
@@ -153,7 +157,10 @@ function followsFrom<Run>(failure: GroupedFailure<Run>, origin: GroupedFailure<R
   // Each leak has its own owner, however often two are found together.
   if (cause.harm === 'leak' && other.harm === 'leak') return false;
   const runs = new Set(origin.map(({ run }) => run));
-  return isInSameComponent(cause, other) && failure.every(({ run }) => runs.has(run));
+  // A replay sees the requests of a defect whose state an invariant has seen in another component.
+  const isRelated =
+    isInSameComponent(cause, other) || (cause.isTraced === true && canExplain(other, cause));
+  return isRelated && failure.every(({ run }) => runs.has(run));
 }
 
 /** `server` stands for any real server, and so locates nothing. */
