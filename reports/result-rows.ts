@@ -70,6 +70,6 @@ export function notCheckedRow(
     ...(others.length === 0 ? [] : [`these are: ${others.join('; ')}`]),
     ...(unexercised.length === 0 ? [] : [`checks without a case: ${unexercised.join(', ')}`]),
   ];
-  const line = [...named, ...more].join('; ') || 'every check had cases to examine';
+  const line = [...named, ...more].join('; ') || 'nothing';
   return { name: 'not checked', lines: [line], ...(details.length > 0 && { details }) };
 }

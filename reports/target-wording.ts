@@ -74,7 +74,7 @@ const OF_SERVERS: TargetWording = {
     ['preset', summary.preset],
     ['duration', clockOf(summary)],
   ],
-  gap: 'server internals are not visible',
+  gap: 'server internals',
 };
 
 export function wordingOf({ hash, lostTrace }: RunSummary): TargetWording {

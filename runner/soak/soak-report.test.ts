@@ -38,7 +38,7 @@ describe('the report of a soak', () => {
       },
     ]);
     expect(failures[0]?.command).toBe('npx wavetank run ledger --seed=10');
-    expect(failures[0]?.runDir).toBe('runs/9/ledger/20261121T094631Z-9');
+    expect(failures[0]?.runDir).toBe('runs/10/ledger/20261121T094631Z-10');
   });
 
   test('has a group for each finding of seeded defects, the smallest run first', () => {

@@ -30,6 +30,8 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const pending = pendingTrace(report);
   const worst = describeLead(harmsOf(summary.violations ?? []));
   const { harms, relation } = leadOfRun(summary);
+  const { symptom = '' } = headline ?? {};
+  const isSymptomUnsaid = symptom !== '' && !harms.some((one) => one.sentence.startsWith(symptom));
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
     <span key={name}>
@@ -53,7 +55,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
             {violatedOrNot(summary.verdict)}: <code>{headline.violated}</code>, {headline.rule}.
           </p>
         )}
-        {headline?.symptom !== undefined && <p>Symptom: {short(headline.symptom)}.</p>}
+        {isSymptomUnsaid && <p>Symptom: {short(symptom)}.</p>}
         {headline?.suspect !== undefined && <p>Suspect: {short(headline.suspect)}.</p>}
         {first !== undefined && (
           <p>
