@@ -66,8 +66,8 @@ export type FlagDefinition =
   | ['jobs', 'text', 'soak' | 'soak merge' | 'shrink' | 'mutants' | 'reproduce'
       | 'worker']
   | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
-      | 'quota' | 'explain']
+      | 'report' | 'replay' | 'shrink' | 'check' | 'mutants'
+      | 'reproduce' | 'quota' | 'explain']
   | ['keep-passing', 'switch', 'soak' | 'soak merge']
   | ['key-count', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
       | 'serve']
@@ -177,7 +177,7 @@ export type FlagDefinition =
   | ['until-failure', 'switch', 'soak' | 'soak merge']
   | ['up-to', 'size', 'quota']
   | ['user', 'text', 'serve']
-  | ['verbose', 'switch', 'run' | 'soak' | 'soak merge' | 'reproduce']
+  | ['verbose', 'switch', 'run' | 'soak' | 'soak merge' | 'report' | 'reproduce']
   | ['verify-from', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
       | 'serve']
   | ['workload', 'text', 'check']

@@ -8,6 +8,7 @@ import type { Op } from './history.ts';
 import type { RunCheck, RunFacts } from './run-check.ts';
 
 const FACTS: RunFacts = {
+  measured: { load: [], verifications: [], serverMemory: {} },
   operations: { ok: 3, fail: 0, info: 0 },
   ledger: { transfers: 3, verifications: 1 },
   faults: [],

@@ -5,6 +5,7 @@
  * Such a check declares its rule in its own file. The rules without a row are in
  * `rules/catalogue/`, where the simulated cluster can count them too.
  */
+
 import { isRuleId, RULES } from '../rules/catalogue/index.ts';
 import type { Harm } from '../rules/harm.ts';
 import type { ViolationIdentity } from '../rules/identity.ts';
@@ -14,11 +15,20 @@ import { ERRORS } from './rows/errors.ts';
 import { FAULTS } from './rows/faults.ts';
 import { MEMORY } from './rows/memory.ts';
 import { MONEY } from './rows/money.ts';
+import { PERFORMANCE } from './rows/performance.ts';
 import { RECOVERY } from './rows/recovery.ts';
 import { WORKLOAD } from './rows/workload.ts';
 import type { RunCheck } from './run-check.ts';
 
-export const RUN_CHECKS: readonly RunCheck[] = [MONEY, WORKLOAD, MEMORY, FAULTS, ERRORS, RECOVERY];
+export const RUN_CHECKS: readonly RunCheck[] = [
+  MONEY,
+  WORKLOAD,
+  MEMORY,
+  FAULTS,
+  ERRORS,
+  RECOVERY,
+  PERFORMANCE,
+];
 
 /** The rules of both places, by id. */
 export const ALL_RULES: Readonly<Record<string, RuleDeclaration>> = {

@@ -9,6 +9,7 @@
  * A row can also stand for several other checks, as `money` does for those of the ledger.
  * `catalogue.ts` lists them all.
  */
+
 import { count } from '../base/counted.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { describeHarm } from '../rules/harm.ts';
@@ -18,6 +19,7 @@ import type { ErrorSummary } from './causes/error-summary.ts';
 import type { CheckCollector } from './check.ts';
 import type { VerdictKind } from './checker.ts';
 import type { Counters } from './counters.ts';
+import type { Figure } from './figures.ts';
 import type { Op } from './history.ts';
 import type { QuotaBreach } from './quota/breaches.ts';
 import type { Downtime, RecoveryPeriod } from './recovery/summary.ts';
@@ -33,6 +35,8 @@ export interface RunCheck<Counted extends Counters = Counters> {
   start(): StartedCheck<Counted>;
   /** Gets the counters of one run, or their sums over a soak. */
   describe(counters: Counted, standing: RowStanding): Described;
+  /** What to compare between two results, from the counters of one run. Default: each counter. */
+  figures?(counters: Counted): Figure[];
 }
 
 export interface OwnRule extends Omit<RuleDeclaration, 'when' | 'check' | 'subject'> {
@@ -70,6 +74,17 @@ export interface RunFacts {
   readonly breaches: readonly QuotaBreach[];
   readonly errors: ErrorSummary | undefined;
   readonly recovery: readonly RecoveryPeriod[];
+  readonly measured: PerformanceSamples;
+}
+
+/** Samples of the performance of a run. */
+export interface PerformanceSamples {
+  /** Of the most frequent operation, in intervals without a fault. */
+  readonly load: readonly { readonly perSecond: number; readonly latencyUs: number | undefined }[];
+  /** The peak of each verification; with the rows of its table, if no memory limit has acted. */
+  readonly verifications: readonly { readonly bytes: number; readonly rows: number | undefined }[];
+  /** By component, such as `tikv`: the peak of its largest server in each interval, in bytes. */
+  readonly serverMemory: Readonly<Record<string, readonly number[]>>;
 }
 
 /** The verdicts of the checks that a row covers. */

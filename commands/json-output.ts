@@ -4,6 +4,7 @@
  */
 
 export type { Op } from '../checker/history.ts';
+export type { ResultComparison } from '../reports/model/comparison.ts';
 export type { QuotaReport } from '../reports/model/quota-sweep.ts';
 export type { RepeatedFindings } from '../reports/model/repeated-findings.ts';
 export type { Reproduction } from '../reports/model/reproduction.ts';

@@ -58,7 +58,7 @@ export function buildProgram(
     .description('print the fault plan of a run without running it')
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
-  withReportOptions(add('report [run]'));
+  withReportOptions(add('report [run] [other]'));
   withOutput(withOtherTarget(withOut(add('replay [run]'))))
     .description('repeat a run, and compare its trace, history and verdict')
     .option('--expect-fixed', 'for the findings of real servers: exit with 0 if none recurs')

@@ -73,7 +73,7 @@ jobs:
         id: history
         run: |
           mkdir -p store/soak
-          rm -rf "store/soak/short-$NIGHT" "store/soak/ledger-$NIGHT"
+          rm -rf store/soak/*-"$NIGHT"
           find store/soak -mindepth 2 -maxdepth 2 -name soak.json -mtime +13 -printf '%h\0' |
             xargs -0 rm -rf
       # The soaks' summaries are held back, so that the night's overview comes first.
@@ -84,6 +84,15 @@ jobs:
           GITHUB_STEP_SUMMARY="$RUNNER_TEMP/soaks.md"
           npx --no -- wavetank soak --seeds "$SEEDS" --for "$SHORT_FOR" --max-unknown 0.1%
           --out store --folder "store/soak/short-$NIGHT"
+          2>&1 | tee -a "$RUNNER_TEMP/output.txt"
+      # New seeds hide most changes of a figure. For the trend, this run is the same every night.
+      - name: reference run
+        if: ${{ !cancelled() && steps.history.outcome == 'success' }}
+        timeout-minutes: 3
+        run: >-
+          npx --no -- wavetank soak ledger --run-time 2h --seeds 2 --scale 1/256 --interval 2m
+          --nemesis short_kill_tikv_1node,short_kill_pd_leader --quota-probe off --no-shrink
+          --out store --folder "store/soak/reference-$NIGHT"
           2>&1 | tee -a "$RUNNER_TEMP/output.txt"
       # A seed is unknown if outages leave 15 minutes without a verification.
       - name: long ledger runs

@@ -36,7 +36,7 @@ const RUNS_SHOWN = 2000;
 export function renderStoreHtml(index: StoreIndex, template = readTemplate('store')): string {
   const { soaks } = index;
   const runs = index.runs.slice(0, RUNS_SHOWN);
-  const data: StorePageData = { soaks, runs, runsOmitted: index.runs.length - runs.length };
+  const data: StorePageData = { ...index, runs, runsOmitted: index.runs.length - runs.length };
   const plain = `${[...soaks, ...runs].map(row).join('\n')}\n`;
   return fillPage(template, { title: 'Runs and soaks · Wavetank', plain, data });
 }

@@ -33,10 +33,12 @@ export interface LatestResults {
 
 /**
  * Selects the soaks and standalone runs of the last night; undefined if the store is empty. A later
- * soak of the same case supersedes an earlier one.
+ * soak of the same case and run time supersedes an earlier one.
  */
 export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined {
-  const newestOfCase = soaks.filter((soak) => soaks.find((s) => s.case === soak.case) === soak);
+  const isAlike = (a: IndexedSoak, b: IndexedSoak): boolean =>
+    a.case === b.case && a.runTimeUs === b.runTimeUs;
+  const newestOfCase = soaks.filter((soak) => soaks.find((one) => isAlike(one, soak)) === soak);
   const all = [...newestOfCase, ...runs.filter(({ soak }) => soak === '')];
   const startOf = ({ startedAt }: Result): number => Date.parse(startedAt);
   const newestMs = Math.max(...all.map(startOf));

@@ -5,7 +5,7 @@ import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
 import type { MemoryReport } from './model/memory-report.ts';
 import type { Reproduction } from './model/reproduction.ts';
-import type { OperationSeries, RunReport, ViolationWindow } from './model/run-report.ts';
+import type { OperationSeries, Phase, RunReport, ViolationWindow } from './model/run-report.ts';
 import type { ShownFault } from './model/shown-fault.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
@@ -146,6 +146,21 @@ export function bucketNumbers(deltas: readonly number[]): number[] {
     bucket += delta;
     return bucket;
   });
+}
+
+/** The kind of operation with the most completions after setup. */
+export function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): number {
+  const fromUs = phases.find(({ name }) => name === 'safety')?.fromUs ?? 0;
+  const totals = operations.map((one) => {
+    const endsUs = timesOf(one, 1);
+    return one.ok.reduce((sum, rate, row) => sum + ((endsUs[row] ?? 0) < fromUs ? 0 : rate), 0);
+  });
+  return Math.max(0, totals.indexOf(Math.max(...totals)));
+}
+
+/** The time of each row. `within` is the offset in its bucket: 0 the start, 0.5 the middle. */
+export function timesOf(series: PageSeries, within: number): number[] {
+  return bucketNumbers(series.bucketDeltas).map((bucket) => (bucket + within) * series.bucketUs);
 }
 
 function thin(series: OperationSeries, bucketUs: number, keep?: TimeWindow): PageSeries {

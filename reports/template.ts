@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { packageRoot } from '../package-root.ts';
 
-/** The pages, by name: of a run, a store, a soak, a reproduction and a quota sweep. */
+/** The pages: of a run, a store, a soak, a reproduction, a quota sweep and a comparison. */
 export const PAGES = {
   report: { entry: 'index.tsx', file: 'page.html' },
   store: { entry: 'store.tsx', file: 'store.html' },
   soak: { entry: 'soak.tsx', file: 'soak.html' },
   reproduction: { entry: 'reproduction.tsx', file: 'reproduction.html' },
   quota: { entry: 'quota.tsx', file: 'quota.html' },
+  comparison: { entry: 'comparison.tsx', file: 'comparison.html' },
 } as const;
 
 export type PageName = keyof typeof PAGES;

@@ -129,6 +129,7 @@ const LAYERS: readonly string[] = [
   'runner/worker/',
   'runner/request/',
   'runner/shrink/',
+  'runner/compare/',
   'runner/soak/',
   'commands/flags/',
   'commands/shared/',

@@ -5,7 +5,11 @@ export function describeDowntime(seconds: number): string {
   return seconds === 0 ? 'under 0.1 s' : span(seconds * SECOND_US);
 }
 
-const COMPONENTS: Readonly<Record<string, string>> = { tidb: 'TiDB', tikv: 'TiKV', pd: 'PD' };
+export const COMPONENT_NAMES: Readonly<Record<string, string>> = {
+  tidb: 'TiDB',
+  tikv: 'TiKV',
+  pd: 'PD',
+};
 
 const STATES: Readonly<Record<string, string>> = {
   kill: 'was killed',
@@ -22,7 +26,7 @@ const STATES: Readonly<Record<string, string>> = {
 /** `pause pd` as `when PD was paused`. */
 export function describeFaultKind(kind: string): string {
   const [fault = '', node] = kind.split(' ');
-  const component = node === undefined ? undefined : (COMPONENTS[node] ?? `a ${node}`);
+  const component = node === undefined ? undefined : (COMPONENT_NAMES[node] ?? `a ${node}`);
   const state = STATES[fault];
   if (state !== undefined) return `when ${component ?? 'a part of the cluster'} ${state}`;
   return `during the fault "${fault}"${component === undefined ? '' : ` on ${component}`}`;

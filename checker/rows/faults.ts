@@ -1,5 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { samplesIn } from '../figures.ts';
 import { describeDowntime, describeFaultKind } from '../recovery/downtime-words.ts';
 import { countDowntime, type DowntimeCounters, downtimeIn } from '../recovery/merged-downtime.ts';
 import type { RunCheck } from '../run-check.ts';
@@ -54,6 +55,15 @@ export const FAULTS: RunCheck<FaultCounters> = {
     const line = [`${count(effective)} injected`, longest].filter(Boolean).join('; ');
     return { row: { lines: [line], details: others } };
   },
+  figures: ({ downtime = {} }) =>
+    Object.entries(downtime).map(([fault, { histogram }]) => ({
+      name: `downtime ${describeFaultKind(fault)}`,
+      unit: 'seconds',
+      worse: 'higher',
+      statistic: 'mean',
+      dependsOn: ['machine'],
+      samples: samplesIn(histogram, 10),
+    })),
 };
 
 /** The faults that `effective` does not count. */

@@ -1,5 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
+import { type Figure, samplesIn } from '../figures.ts';
 import {
   type BreachCounts,
   countBreaches,
@@ -57,7 +58,22 @@ export const MEMORY: RunCheck<MemoryCounters> = {
     const lines = [...row.lines, ...describeGrowth(counters)];
     return { row: { ...row, lines, details: detailsOf(counters, standing) }, gaps };
   },
+  figures: ({ breaches }) => [
+    shareOf(breaches, 'spilled', 'spilled'),
+    { ...shareOf(breaches, 'cancelled', 'were cancelled'), worse: 'higher' },
+    { ...shareOf(breaches, 'panicked', 'panicked'), worse: 'higher' },
+  ],
 };
+
+function shareOf(
+  breaches: BreachCounts,
+  outcome: 'spilled' | 'cancelled' | 'panicked',
+  words: string,
+): Figure {
+  const samples = samplesIn({ 0: breaches.total - breaches[outcome], 1: breaches[outcome] });
+  const name = `quota breaches that ${words}`;
+  return { name, unit: 'share', statistic: 'mean', dependsOn: ['length', 'probe'], samples };
+}
 
 function describeGrowth(counters: MemoryCounters): string[] {
   const { verification, ledgers = 1, outgrown = 0, outgrownAtUs } = counters;

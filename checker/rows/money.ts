@@ -44,4 +44,6 @@ export const MONEY: RunCheck<MoneyCounters> = {
     ];
     return { row: { ...verdictRow(decided, `conserved in ${figures}`, figures), details } };
   },
+  // These counts follow from the throughput.
+  figures: () => [],
 };

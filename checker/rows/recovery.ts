@@ -41,4 +41,6 @@ export const RECOVERY: RunCheck<RecoveryCounts> = {
       gaps: notChecked > 0 ? ['throughput after some of the faults'] : [],
     };
   },
+  // A collapse is compared as a failure.
+  figures: () => [],
 };

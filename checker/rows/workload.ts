@@ -13,4 +13,6 @@ export const WORKLOAD: RunCheck<WorkloadCounters> = {
     count: ({ ledger, operations }) => (ledger ? undefined : { operations: operations.ok }),
   }),
   describe: ({ operations }) => ({ row: { lines: [counted(operations, 'operation')] } }),
+  // This count follows from the throughput.
+  figures: () => [],
 };

@@ -33,6 +33,8 @@ export interface MemoryUsage extends MemoryEvents {
   readonly audit: MemoryAuditLog;
   /** From now on every event is also appended to these lists, which their owner empties. */
   copyEventsTo(events: MemoryEvents): void;
+  /** From now on the listener gets each statement that has tracked memory, when it ends. */
+  watchStatements(listener: (event: StatementEvent) => void): void;
   /** Keeps the latest statements in the sample, because a violation may be about one of them. */
   pinLatest(): void;
 }
@@ -57,6 +59,7 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
   readonly levels: MemoryLevel[] = [];
   readonly audit: MemoryAuditor;
   private copy: MemoryEvents | undefined = undefined;
+  private listener: ((event: StatementEvent) => void) | undefined = undefined;
   private readonly byName = new Map<string, number>();
   /** How many statements had which quota. */
   private readonly quotas = new Map<number, number>();
@@ -91,6 +94,10 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
     this.copy = events;
   }
 
+  watchStatements(listener: (event: StatementEvent) => void): void {
+    this.listener = listener;
+  }
+
   acted(event: ActionEvent): void {
     this.count(event.action);
     this.actions.push(event);
@@ -115,6 +122,7 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
 
   ended(event: StatementEvent): void {
     this.measured++;
+    this.listener?.(event);
     this.audit.collector.examined['memory.baseline']++;
     if (event.quota > 0) this.quotas.set(event.quota, (this.quotas.get(event.quota) ?? 0) + 1);
     this.peakTracked = Math.max(this.peakTracked, event.maxConsumed);

@@ -103,9 +103,14 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     examples: ['worker --queue redis://localhost:6379'],
   },
   report: {
-    summary: 'open the report of a run or a soak in a browser',
+    summary: 'open the report of a run or a soak in a browser, or compare two',
     common: ['no-open', 'out'],
-    examples: ['report', 'report last', 'report store/soak/short-42 --no-open'],
+    examples: [
+      'report',
+      'report last',
+      'report store/soak/short-42 --no-open',
+      'report short-41 short-42',
+    ],
     notes: [
       'Without an argument: the newest result, or the worst soak of its night. last: the newest run.',
     ],

@@ -15,6 +15,7 @@ import { readConfig, resolve } from '../../runner/request/resolve.ts';
 import { AUDITED_SEED_LIMITS } from '../../runner/servers/target.ts';
 import { parseDuration } from '../../runner/settings/duration.ts';
 import { FINAL_WAITS_US } from '../../runner/settings/final-waits.ts';
+import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { readArguments } from '../flags/arguments.ts';
 import { buildProgram } from '../program.ts';
@@ -166,11 +167,15 @@ describe('the nightly workflows', () => {
     expect(scriptsOf(file).filter((script) => script.includes('${{'))).toEqual([]);
   });
 
-  test('of a project soak all cases, then the ledger for six hours a seed', async () => {
-    const [short, long] = await Promise.all(
+  test('of a project soak all cases, a fixed run, and six-hour ledgers', async () => {
+    const [short, reference, long] = await Promise.all(
       commandsOf(USERS).map(([, subject, flags]) => resolveSoak(subject, flags)),
     );
     expect(short).toMatchObject({ forMs: 3_600_000, folder: { plan: { case: 'all' } } });
+    // With readers, the run would measure no downtime.
+    const fixed = reference && optionsOfSeed(reference.seeds[0] ?? '', reference.folder.plan);
+    expect(fixed).toMatchObject({ case: 'ledger', seed: '2' });
+    expect(fixed?.caseOverrides.memoryMix).toBeUndefined();
     expect(long?.folder.plan).toMatchObject({
       case: 'ledger',
       swarm: { runTime: { fromUs: ISSUE_RUN.runTimeUs } },

@@ -72,6 +72,7 @@ export function localWorkflow(template: string): string {
     ...timeLimitEdits(),
     ['      NIGHT: ', `      TIDB_VERSION: ${TIDB_VERSION}\n$&`],
     ['      - run: npm ci\n', `$&${INSTALL_STEPS}`],
+    [/ {6}# New seeds hide[^#]*(?= {6}# A seed is unknown)/, ''],
     ['soak --seeds', 'soak --target local --seeds'],
     [
       'soak ledger --run-time 6h ',

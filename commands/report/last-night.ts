@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { describeFigure } from '../../reports/comparison/comparison-words.ts';
 import { describeExtent, evidenceOfHarm, leadingHarms } from '../../reports/failures/describe.ts';
 import { type LatestResults, latestOf, titleOf } from '../../reports/latest.ts';
 import type { IndexedFailure } from '../../reports/model/store-index.ts';
@@ -8,7 +9,10 @@ import { signed } from '../../reports/wording.ts';
 import { lockState } from '../../runner/soak/folder-lock.ts';
 import { readSoaks } from '../../runner/soak/read-store.ts';
 import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { readTrends } from '../../runner/soak/trends.ts';
 import { FAILURES_SHOWN } from '../soak/soak-text.ts';
+
+const TREND_CHARS = 400;
 
 /** The soak that stands for a night. */
 export interface WorstSoak {
@@ -25,7 +29,26 @@ export function worstOfNight(out: string, newest: SoakFolder): WorstSoak {
   const night = isRunning ? undefined : latestOf({ runs: [], soaks: readSoaks(out) });
   const worst = night?.results[0];
   if (!night || !worst) return { folder: newest.path };
-  return { folder: join(dirname(newest.path), worst.name), overview: overviewOf(night) };
+  const overview = joined([overviewOf(night), oneLine(describeTrend(out, night))]);
+  return { folder: join(dirname(newest.path), worst.name), overview };
+}
+
+/** Empty if no soak of the night has an earlier one with the same load. */
+function describeTrend(out: string, { results }: LatestResults): string {
+  const names = new Set(results.map(({ name }) => name));
+  const nights = readTrends(out, () => '')
+    .flatMap((trend) => trend.nights.slice(-1))
+    .filter(({ name }) => names.has(name));
+  const worse = nights.flatMap(({ name, worse: { figures = [] } = {} }) =>
+    figures.map((figure) => `${describeFigure(figure)} in ${name}`),
+  );
+  if (worse.length > 0) {
+    return `trend: worse than the nights before: ${shortened(worse.join('; '), TREND_CHARS)}`;
+  }
+  if (nights.length === 0) return '';
+  return nights.some(({ wasCompared }) => wasCompared)
+    ? 'trend: no figure is clearly worse than on the nights before'
+    : 'trend: too few comparable samples';
 }
 
 function overviewOf({ verdict, lead, harms, failures, results }: LatestResults): string {

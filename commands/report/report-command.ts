@@ -1,26 +1,54 @@
+import { UsageError } from '../../base/usage-error.ts';
+import { renderComparisonText } from '../../reports/text/comparison-text.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { pasteable } from '../flags/pasteable.ts';
 import { Interrupt } from '../shared/interrupt.ts';
+import { printResult } from '../shared/output.ts';
+import { compareSaved } from './compare-results.ts';
 import { findResult } from './find-result.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import type { ReportFlags } from './report-options.ts';
 import { writePage } from './write-page.ts';
 
-/** `wavetank report`. It exits 0 once the page is written, whatever the verdict of the run. */
-export async function reportCommand(run: string | undefined, flags: ReportFlags): Promise<number> {
-  const notify = (text: string): void => warn(printable(pasteable(text)));
+/** `wavetank report`. It exits 0 once the page is written, whatever that says. */
+export async function reportCommand(
+  run: string | undefined,
+  other: string | undefined,
+  flags: ReportFlags,
+): Promise<number> {
+  const isComparison = run !== undefined && other !== undefined;
+  const page = await (isComparison ? printComparison([run, other], flags) : printPage(run, flags));
+  const problem = flags.open && !flags.json ? await openInBrowser(page) : undefined;
+  if (problem !== undefined) warn(`${problem}: open the file in a browser; it needs no other file`);
+  return EXIT.valid;
+}
+
+function notify(text: string): void {
+  warn(printable(pasteable(text)));
+}
+
+async function printComparison(names: [string, string], flags: ReportFlags): Promise<string> {
+  const comparison = await compareSaved(names, flags, notify);
+  printResult(flags, comparison, (look) => renderComparisonText(comparison, look));
+  return comparison.page;
+}
+
+async function printPage(run: string | undefined, flags: ReportFlags): Promise<string> {
+  if (flags.json || flags.verbose) {
+    throw new UsageError(
+      `${flags.json ? '--json' : '--verbose'} applies to a comparison: name two runs or two soaks`,
+    );
+  }
   const result = await findResult(run, flags);
   // Scripts read the page's path from standard output.
   if (result.kind === 'soak' && result.overview) process.stderr.write(`${result.overview}\n`);
   if (result.kind === 'run') await completeReport(result.folder);
   const page = writePage(result, notify);
   process.stdout.write(`report: ${printable(page)}\n`);
-  const problem = flags.open ? await openInBrowser(page) : undefined;
-  if (problem !== undefined) warn(`${problem}: open the file in a browser; it needs no other file`);
-  return EXIT.valid;
+  return page;
 }
 
 /** Makes up for the replay of a failure that was interrupted or left out. */

@@ -1,6 +1,6 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
@@ -10,6 +10,7 @@ import { targetOf } from '../../runner/settings/target.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
+import { makeFolder } from '../../runner/store/make-folder.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
@@ -22,7 +23,7 @@ import { readSoak } from './soak-state.ts';
 /** The page of a run of another trace version, beside its original one. */
 const RENDERED_AGAIN = 'report-current.html';
 
-type Notify = (text: string) => void;
+export type Notify = (text: string) => void;
 
 /**
  * Renders a saved result with today's viewer, and returns the path of the page. Says so if the run
@@ -35,9 +36,9 @@ export function writePage(result: SavedResult, notify: Notify): string {
     return join(folder, INDEX);
   }
   if (result.kind === 'sweep')
-    return save(join(folder, FILES.html), renderQuotaHtml(result.report), notify);
+    return savePage(join(folder, FILES.html), renderQuotaHtml(result.report), notify);
   if (result.kind === 'reproduction') {
-    return save(join(folder, FILES.html), reproductionPage(folder, result.report), notify);
+    return savePage(join(folder, FILES.html), reproductionPage(folder, result.report), notify);
   }
   return result.kind === 'soak' ? soakPage(folder, notify) : runPage(folder, notify);
 }
@@ -58,7 +59,7 @@ function runPage(folder: string, notify: Notify): string {
   const html = pageOf(new RunFolder(folder), report);
   // The original page contains the only simulator that can repeat such a run.
   const isKept = !isRepeatable(report) && existsSync(summary.report);
-  return save(isKept ? join(folder, RENDERED_AGAIN) : summary.report, html, notify);
+  return savePage(isKept ? join(folder, RENDERED_AGAIN) : summary.report, html, notify);
 }
 
 function describeKilled(folder: string, status: RunStatus): string {
@@ -75,15 +76,16 @@ function soakPage(path: string, notify: Notify): string {
   if (state === 'running') {
     notify('this soak is still in progress; its page reloads until it ends');
     // Only the soak itself knows its running seeds.
-    return existsSync(page) ? page : save(page, renderSoakPage(report, results, []), notify);
+    return existsSync(page) ? page : savePage(page, renderSoakPage(report, results, []), notify);
   }
   if (state === 'killed') notify(`this soak was killed. To continue it: ${report.resume}`);
-  return save(page, renderSoakPage(report, results), notify);
+  return savePage(page, renderSoakPage(report, results), notify);
 }
 
 /** Falls back to a temporary folder, because an archived run may be read-only. */
-function save(path: string, html: string, notify: Notify): string {
+export function savePage(path: string, html: string, notify: Notify): string {
   try {
+    StoreError.guard(path, () => makeFolder(dirname(path)));
     replaceFile(path, html);
     return path;
   } catch (error) {

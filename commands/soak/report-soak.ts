@@ -4,6 +4,7 @@ import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
+import { writeFigures } from '../../runner/soak/soak-figures.ts';
 import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { historyBefore } from '../../runner/soak/soak-history.ts';
 import {
@@ -53,6 +54,7 @@ export function saveSoakReport(
   const report = { ...withoutPage, page: folder.file(SOAK_FILES.page) };
   try {
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);
+    writeFigures(folder, end.results);
     folder.write(SOAK_FILES.junit, renderSoakJunit(report, end.results));
     folder.write(SOAK_FILES.text, renderSoakText(report, { colour: false, verbose: true }));
     const hasPage = writeSoakPage(ended, report);

@@ -58,12 +58,13 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
       'report.html',
       'runs',
       'soak.json',
+      'summary.figures.json',
       'summary.json',
       'summary.txt',
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
-    expect(text).toMatch(/✓ valid\n1 valid, 0 invalid, 0 unknown\n/);
+    expect(text).toMatch(/^✓ valid: .*\n1 valid, 0 invalid, 0 unknown\n/);
   });
 
   test('merged from shards has commands that work after the shards are gone', async () => {
@@ -108,7 +109,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toMatch(/healing and checking the running seeds/);
     expect(stdout).toMatch(
-      /^\? unknown\n1 valid, .*; the soak was interrupted\n.*\n1 seed \(1 ended/s,
+      /^\? unknown: [^\n]*\n1 valid, .*; the soak was interrupted\n.*\n1 seed \(1 ended/s,
     );
     expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
     expect(exitCode).toBe(3);

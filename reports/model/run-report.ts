@@ -5,7 +5,7 @@ import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type { TargetKind } from '../../nemesis/targets.ts';
 import type { FindingOrigin } from './finding-origin.ts';
 import type { MemoryReport } from './memory-report.ts';
-import type { RealClusterReport } from './real-cluster.ts';
+import type { RealClusterReport, VerificationUsage } from './real-cluster.ts';
 import type { Retraced } from './retraced.ts';
 import type { Headline, RunSummary } from './run-summary.ts';
 import type { Sequence } from './sequence.ts';
@@ -37,6 +37,8 @@ export interface RunReport {
   readonly series: Series;
   /** Memory usage of statements against their quota; absent if none had a quota. */
   readonly memory?: MemoryReport;
+  /** The verifications of a simulated ledger. A long run keeps an even sample. */
+  readonly verificationUsage?: readonly VerificationUsage[];
   readonly checks: readonly ReportedCheck[];
   /** The main result; absent if the run is valid. */
   readonly headline?: Headline;
@@ -206,6 +208,8 @@ export interface Versions {
   readonly trace?: number;
   /** The commit that CI was testing, if known. */
   readonly commit?: string;
+  /** The processor and the memory of the machine on which Wavetank ran. */
+  readonly machine?: string;
 }
 
 /** What the rows of a result add to their counts. */

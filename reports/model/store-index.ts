@@ -1,12 +1,41 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { FigureUnit } from '../../checker/figures.ts';
 import type { ResultRow } from '../../checker/run-check.ts';
 import type { ViolationSummary } from '../../rules/violation.ts';
+import type { ComparedFigure } from './comparison.ts';
 import type { HarmSummary, ShownFailure } from './failure-group.ts';
 
 /** The data of a store's index page, newest first. */
 export interface StoreIndex {
   readonly runs: readonly IndexedRun[];
   readonly soaks: readonly IndexedSoak[];
+  readonly trends?: readonly NightlyTrend[];
+}
+
+/** The figures of the soaks that had the same load. */
+export interface NightlyTrend {
+  /** Their case. */
+  readonly title: string;
+  /** Oldest first. */
+  readonly nights: readonly TrendNight[];
+  readonly figures: readonly TrendFigure[];
+}
+
+export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt'> {
+  /** Of the database. */
+  readonly version: string;
+  readonly commit?: string;
+  /** Whether any figure had enough comparable samples, on this night and the one before. */
+  readonly wasCompared: boolean;
+  /** What is clearly worse than before, and the link to its comparison with the last night. */
+  readonly worse?: { readonly figures: readonly ComparedFigure[]; readonly link: string };
+}
+
+export interface TrendFigure {
+  readonly name: string;
+  readonly unit: FigureUnit;
+  /** One for each night; null if it has no sample. */
+  readonly values: readonly (number | null)[];
 }
 
 /** A row of the index. Links are URLs relative to the index page. */
@@ -44,6 +73,8 @@ export interface IndexedRun extends Indexed {
 
 export interface IndexedSoak extends Indexed {
   readonly seeds: string;
+  /** The longest run time that it may generate. */
+  readonly runTimeUs?: number;
   readonly outcomes: readonly (readonly [outcome: string, count: number])[];
   /** Finished seeds whose runs were not saved, and so are not among the runs of the index. */
   readonly unsavedSeeds: number;

@@ -15,6 +15,7 @@ import { latestOf, titleOf } from '../latest.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
 import { asSentence, hasWords, short, signed } from '../wording.ts';
+import { Trends } from './comparison/trends.tsx';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
@@ -33,13 +34,14 @@ import { VerdictFilter } from './parts/verdict-filter.tsx';
 const LATEST_LISTED = 6;
 
 function Page(data: StorePageData): JSX.Element {
-  const { runs, runsOmitted, soaks } = data;
+  const { runs, runsOmitted, soaks, trends = [] } = data;
   const total = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, runs.length + runsOmitted);
   const size = `${counted(total, 'run')}, ${counted(soaks.length, 'soak')}`;
   const causes = causesOf(runs, soaks);
   const sections: SectionLink[] = [
     ['latest', 'Latest'],
     ...(causes.length > 0 ? [['causes', 'Failures'] as const] : []),
+    ...(trends.length > 0 ? [['trends', 'Trend'] as const] : []),
     ...(soaks.length > 0 ? [['soaks', 'Soaks'] as const] : []),
     ['saved', 'Runs'],
   ];
@@ -53,6 +55,7 @@ function Page(data: StorePageData): JSX.Element {
             <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
           </Section>
         )}
+        {trends.length > 0 && <Trends trends={trends} />}
         {soaks.length > 0 && (
           <Section id="soaks" title="Soaks">
             {soaks.map(soakArticle)}

@@ -92,7 +92,8 @@ function violatedLine({ summary, headline }: RunReport): string {
 /** A failure is shrunk next, unless it is known. The report lists the other commands. */
 function nextCommand(report: RunReport): readonly NextCommand[] {
   if (isKnownIssue(report)) {
-    return [{ purpose: 'Compare it with a fixed version', command: KNOWN_ISSUE.comparison }];
+    const { withFixed: purpose, comparison: command } = KNOWN_ISSUE;
+    return [report.commands.find((one) => one.purpose === purpose) ?? { purpose, command }];
   }
   const onOld = report.commands.find(({ purpose }) => purpose === KNOWN_ISSUE.onItsVersion);
   if (onOld !== undefined) return [onOld];

@@ -18,7 +18,11 @@ import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
-import type { RealClusterReport, ServersSummary } from '../../reports/model/real-cluster.ts';
+import type {
+  RealClusterReport,
+  ServersSummary,
+  VerificationUsage,
+} from '../../reports/model/real-cluster.ts';
 import type {
   LogLine,
   Outage,
@@ -184,6 +188,8 @@ export interface PhasesResult {
   /** Absent on real servers. */
   readonly counters?: ClusterCounters;
   readonly memory?: MemoryUsage;
+  /** Of a simulation; real servers have theirs in `ofServers`. */
+  readonly verificationUsage?: readonly VerificationUsage[];
   /** The leader history, if a region or PD invariant was violated. */
   readonly scene?: Scene | undefined;
   readonly truth?: Truth;

@@ -1,4 +1,5 @@
-import { capabilitiesOf } from '../../cases/index.ts';
+import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
+import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { downtimeOf } from '../../checker/recovery/downtime.ts';
 import { LONGEST_THINK_US } from '../../checker/recovery/periods.ts';
 import type { RunFacts } from '../../checker/run-check.ts';
@@ -7,6 +8,7 @@ import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { withVerdictCounts } from '../../reports/result-counters.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { composeMeasurements } from './compose-measurements.ts';
 
 /** Asks each check for its counters. One that throws becomes unknown. */
 export function composeCounters(
@@ -21,16 +23,21 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
   const { tally, faults, nodes, waits, breaches, errors, recovery = [] } = result;
   const effectiveFaults = faults.filter(countsAsFault);
   const hasDowntime = waits && effectiveFaults.length > 0 && !waitsByDesign(options);
+  const hasLedger = capabilitiesOf(options.case).verifiesTransfers;
   const ledger = { transfers: tally.transfers, verifications: tally.verifications.ok };
   return {
     operations: tally.operations,
-    ledger: capabilitiesOf(options.case).verifiesTransfers ? ledger : undefined,
+    ledger: hasLedger ? ledger : undefined,
     faults,
     effectiveFaults,
     downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
     breaches,
     errors,
     recovery,
+    measured: composeMeasurements(
+      { ...result, realCluster: result.ofServers?.cluster },
+      hasLedger ? loadedRows(ledgerOptions(options)) : 0,
+    ),
   };
 }
 

@@ -1,5 +1,9 @@
 /** What a result says about the growth of the ledger's table. */
+import { basename, dirname } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
+import { formatCommand } from '../../base/format-command.ts';
+import { ifPossible } from '../../base/if-possible.ts';
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { loadedRows, pastTransfers } from '../../cases/ledger/ledger-options.ts';
 import type { NextCommand } from '../../reports/model/run-report.ts';
@@ -8,6 +12,7 @@ import type { PhasesResult } from '../phases/input-and-result.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { hasSetting, type RunOptions } from '../settings/options.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { FILES, foldersIn, RunFolder } from '../store/run-folder.ts';
 
 /** The part of the table that no client of the run wrote; undefined for a new ledger. */
 export function describeLoaded(options: RunOptions, { phases }: PhasesResult): string | undefined {
@@ -31,8 +36,27 @@ export function onIssueVersion(
   const hasAll = shownSettings(options).every(
     ({ name }) => hasSetting(profile, name) && name !== 'txnStyles',
   );
+  return hasAll ? [{ purpose, command: replayCommand(withIssueVersion(options), planFile) }] : [];
+}
+
+function withIssueVersion(options: RunOptions): RunOptions {
   const memory = { ...options.memory, onPanic: 'finish' } as const;
-  return hasAll
-    ? [{ purpose, command: replayCommand({ ...options, profile, memory }, planFile) }]
-    : [];
+  return { ...options, profile: KNOWN_ISSUE.version, memory };
+}
+
+/** The comparison with the run that has named this one, if that is in the same store. */
+export function withFixedVersion(options: RunOptions, folder: string): NextCommand[] {
+  if (options.profile !== KNOWN_ISSUE.version) return [];
+  const own = replayCommand(options, FILES.plan);
+  const hasNamedIt = (path: string): boolean => {
+    const other = new RunFolder(path).readRecord().options;
+    const named = replayCommand(withIssueVersion(other), FILES.plan);
+    return cancelsWithoutPanic(other.profile) && named === own;
+  };
+  const fixed = foldersIn(dirname(folder))
+    .filter((path) => basename(path).split('-')[1] === options.seed)
+    .sort()
+    .findLast((path) => ifPossible(() => hasNamedIt(path)));
+  if (fixed === undefined) return [];
+  return [{ purpose: KNOWN_ISSUE.withFixed, command: formatCommand('report', [folder, fixed]) }];
 }

@@ -11,12 +11,14 @@ import type {
   TrackedBytes,
   WorstStatement,
 } from '../../reports/model/memory-report.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { fairSample } from './fair-sample.ts';
 import { kindOf } from './memory-line-kinds.ts';
 
 /** Maximum number of actions shown, both for the worst statement and for the whole run. */
 const ACTIONS = 2_000;
+const VERIFICATIONS = 500;
 /** Log lines shown before the first action and after the end of the worst statement; virtual µs. */
 const LOG_AROUND_US = SECOND_US / 5;
 /** Above `LOG_LINES` lines, only lines about memory are shown, up to `MEMORY_LINES` of them. */
@@ -52,6 +54,13 @@ export function composeMemory(
   if (worst === undefined) return report;
   const blame = { isCulprit: suspect !== undefined, isLeft, ...(answers && { answers }) };
   return { ...report, worst: { ...worstOf(worst, usage, logs), ...blame } };
+}
+
+export function sampledVerifications({
+  verificationUsage: all = [],
+}: Pick<RunReport, 'verificationUsage'>): Pick<RunReport, 'verificationUsage'> {
+  if (all.length === 0) return {};
+  return { verificationUsage: fairSample(all, ({ ending }) => ending, VERIFICATIONS) };
 }
 
 /** The report lists a kill by the server memory limit like any other action. */

@@ -5,7 +5,7 @@ import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
-import { onIssueVersion } from './compose-ledger.ts';
+import { onIssueVersion, withFixedVersion } from './compose-ledger.ts';
 import type { ReportInput } from './report-input.ts';
 
 /** Commands for investigating the run from its folder. */
@@ -27,7 +27,9 @@ function traceCommands(
     ),
     step('Find a smaller run that fails', formatCommand('shrink', [folder])),
   ];
-  const next = hasFailure ? closer : onIssueVersion(options, result, paths.plan);
+  const next = hasFailure
+    ? [...withFixedVersion(options, folder), ...closer]
+    : onIssueVersion(options, result, paths.plan);
   return [step('Run it again', formatCommand('replay', [folder])), ...next];
 }
 

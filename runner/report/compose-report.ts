@@ -32,7 +32,13 @@ import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeGaps, hasLostTrace } from './compose-gaps.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
-import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
+import {
+  comparedResults,
+  composeMemory,
+  findCulprit,
+  sampledVerifications,
+  withSpillBlamed,
+} from './compose-memory.ts';
 import { composeRanking, type Ranking } from './compose-ranking.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { folderCommands, replayPartsOf } from './compose-repetition.ts';
@@ -107,6 +113,7 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     ...(result.outages === undefined ? {} : { outages: result.outages }),
     ...(result.ofServers?.cluster && { realCluster: result.ofServers.cluster }),
     series: result.series,
+    ...sampledVerifications(result),
     ...(memory === undefined ? {} : { memory }),
     ...(result.contract && { contract: { ...result.contract, findings, origin } }),
     checks: result.checks.map((check) =>

@@ -109,6 +109,7 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     simulatedSeconds: report?.simulatedSeconds ?? 0,
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
+    runTimeUs: record.plan.swarm.runTime.toUs,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
     harms: report?.harms ?? [],
     failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],

@@ -1,6 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { renderAddedRun, renderStoreHtml } from '../../reports/html.ts';
+import { linkTo } from '../../reports/link.ts';
+import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { comparisonPage, comparisonPath } from '../compare/comparison-page.ts';
 import { AppendFile } from '../store/append-file.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { replaceFile } from '../store/replace-file.ts';
@@ -9,6 +12,7 @@ import { StoreError } from '../store/store-error.ts';
 import { isClosedPage } from '../store/upgrade/index-page.ts';
 import { indexRun, readStore } from './read-store.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
+import { readTrends } from './trends.ts';
 
 /** The page that lists all runs and soaks of a store. */
 export const INDEX = 'index.html';
@@ -26,7 +30,8 @@ export function writeIndex(
   const [runsBefore, soaksBefore] = [runStates(out), soakStates(out)];
   let text: string;
   try {
-    text = renderStoreHtml(readStore(out, soaks));
+    const trends = readTrends(out, (comparison) => writeComparison(out, comparison));
+    text = renderStoreHtml({ ...readStore(out, soaks), trends });
   } catch (error) {
     notify(
       `${path} could not be written: ${error instanceof Error ? error.message : String(error)}`,
@@ -41,6 +46,14 @@ export function writeIndex(
     const changed = [...runStates(out)].filter(([run, state]) => runsBefore.get(run) !== state);
     for (const [run] of changed) append(out, run);
   }
+}
+
+/** Returns the link to its page. */
+function writeComparison(out: string, comparison: ResultComparison): string {
+  const path = comparisonPath(out, comparison);
+  StoreError.guard(path, () => makeFolder(dirname(path)));
+  replaceFile(path, comparisonPage(path, { comparison }));
+  return linkTo(path, out);
 }
 
 /** For each run, a value that changes when it finishes and when it gets its page. */

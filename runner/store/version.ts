@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { availableParallelism, cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { counted } from '../../base/counted.ts';
 import { packageRoot } from '../../package-root.ts';
 import type { Versions } from '../../reports/model/run-report.ts';
 
@@ -23,5 +25,15 @@ export function versions(): Versions {
     node: process.version,
     trace: TRACE_VERSION,
     ...(commit === undefined ? {} : { commit }),
+    machine: describeMachine(),
   };
+}
+
+const GIB = 2 ** 30;
+
+/** Equal machines report slightly different amounts of memory, so that is rounded. */
+function describeMachine(): string {
+  const processor = cpus()[0]?.model.trim() || process.arch;
+  const memory = `${Math.round(totalmem() / GIB)} GiB`;
+  return `${counted(availableParallelism(), 'core')} of ${processor}, ${memory}, ${process.platform}`;
 }

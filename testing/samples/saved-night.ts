@@ -27,7 +27,8 @@ export function saveNight(
   const plan = { case: name, swarm, checkDeterminism: false };
   const path = join(out, 'soak', `${name}-${day}`);
   const { record } = SoakFolder.create(out, path, plan, '1..12', shard);
-  const startedAt = `2026-11-${day}T${name === 'all' ? '02' : '03'}:00:00.000Z`;
+  const date = `2026-11-${String(day).padStart(2, '0')}`;
+  const startedAt = `${date}T${name === 'all' ? '02' : '03'}:00:00.000Z`;
   writeFileSync(join(path, 'soak.json'), JSON.stringify({ ...record, startedAt }));
   for (const { runDir } of results.filter(({ outcome }) => outcome === 'invalid')) {
     mkdirSync(join(path, runDir), { recursive: true });

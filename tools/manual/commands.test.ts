@@ -55,7 +55,9 @@ describe('commands in the manual', () => {
     const { args } = readArguments(words.slice(2, end < 0 ? undefined : end).map(inClone));
     const called: (readonly unknown[])[] = [];
     buildProgram((...call) => called.push(call)).parse(args, { from: 'user' });
-    const [command, subject, flags = subject] = called[0]?.slice(0, -1) ?? [];
+    // A command gets its name, its arguments, its flags and the program.
+    const [command, subject] = called[0] ?? [];
+    const flags = called[0]?.at(-2);
     // A plan is a file that another command of the page writes.
     const { plan: _, runTime, ...rest } = flags as Record<string, string>;
     // A soak takes a range, and throws if it is given none.

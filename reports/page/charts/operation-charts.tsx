@@ -3,7 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { count } from '../../../base/counted.ts';
 import { mostUnderFaults } from '../../drawing/downsample.ts';
 import type { Phase } from '../../model/run-report.ts';
-import { bucketNumbers, type PageData, type PageSeries } from '../../page-data.ts';
+import { busiest, type PageData, type PageSeries, timesOf } from '../../page-data.ts';
 import type { View } from '../time/view.ts';
 import { Chart } from './chart.tsx';
 import type { ChartSpec } from './chart-spec.ts';
@@ -17,7 +17,7 @@ export function OperationCharts({
   const [chosen, choose] = useState(busiest(operations, report.phases));
   const series = operations[chosen];
   const specs = useMemo(
-    () => series && [throughput(series, report.phases), latency(series)],
+    () => series && [throughputChart(series, report.phases), latencyChart(series)],
     [series, report],
   );
   if (series === undefined) return <p class="soft">No operation completed.</p>;
@@ -43,26 +43,11 @@ export function OperationCharts({
   );
 }
 
-/** The kind of operation with the most completions after setup. */
-export function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): number {
-  const fromUs = phases.find(({ name }) => name === 'safety')?.fromUs ?? 0;
-  const totals = operations.map((one) => {
-    const endsUs = timesOf(one, 1);
-    return one.ok.reduce((sum, rate, row) => sum + ((endsUs[row] ?? 0) < fromUs ? 0 : rate), 0);
-  });
-  return Math.max(0, totals.indexOf(Math.max(...totals)));
-}
-
-/** The time of each row. `within` is the offset in its bucket: 0 the start, 0.5 the middle. */
-export function timesOf(series: PageSeries, within: number): number[] {
-  return bucketNumbers(series.bucketDeltas).map((bucket) => (bucket + within) * series.bucketUs);
-}
-
 function isThinned(series: PageSeries): boolean {
   return series.bucketDeltas.length < series.bucketsMeasured;
 }
 
-function throughput(series: PageSeries, phases: readonly Phase[]): ChartSpec {
+export function throughputChart(series: PageSeries, phases: readonly Phase[]): ChartSpec {
   const atUs = timesOf(series, 0);
   const most = mostUnderFaults({ atUs, bucketUs: series.bucketUs, rates: series.ok }, phases);
   return {
@@ -79,7 +64,7 @@ function throughput(series: PageSeries, phases: readonly Phase[]): ChartSpec {
   };
 }
 
-function latency(series: PageSeries): ChartSpec {
+export function latencyChart(series: PageSeries): ChartSpec {
   return {
     name: `${series.f}: latency of successful operations (log scale)`,
     kind: 'latency',

@@ -112,7 +112,24 @@ export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
   };
 }
 
-/** The ledger's verification on real servers; undefined if none was observed. */
+/**
+ * The ledger's verifications, or else all statements, with each panic and each cancellation that no
+ * lowered quota has provoked.
+ */
+export function endingsChart(
+  memory: MemoryReport,
+  verifications: readonly VerificationUsage[],
+  untilUs: number,
+): ChartSpec {
+  const own = withoutProvoked(memory);
+  const endings = own.actions.filter(({ action }) => action === PANIC || action === 'cancel');
+  const curve = verificationChart(verifications) ?? growthChart(own, untilUs);
+  // A curve in percent has its own marks.
+  if (curve.kind !== 'bytes') return curve;
+  return { ...curve, marks: marksOf(endings, ({ consumed }) => consumed) };
+}
+
+/** The ledger's verification; undefined if none was observed. */
 export function verificationChart(
   usages: readonly VerificationUsage[] = [],
 ): ChartSpec | undefined {

@@ -18,7 +18,7 @@ const WIDTH = 1200;
 
 const PICTURES: readonly Picture[] = [
   { file: 'ledger.webp', command: /--ledger-age .* --seed 1$/, height: 760 },
-  { file: 'memory-growth.webp', command: /run ledger .*v5\.5\.0-nightly/s, height: 760 },
+  { file: 'comparison.webp', command: /wavetank report \$\(/, height: 900 },
   { file: 'soak.webp', command: /soak bank .*--bug/, height: 586 },
   { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },
   { file: 'shrunk.webp', command: /^npx wavetank shrink$/, height: 900 },

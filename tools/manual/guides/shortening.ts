@@ -28,6 +28,8 @@ const LONG_WORK: Replacements = [
   [/(--target.*)--run-time \d+m/s, '$1--run-time 3s'],
   // The table is loaded instead of grown.
   [/--ledger-age \S+ --run-time (\d+m)/, '--ledger-age $1 --run-time 2s'],
+  // The two runs have been shortened, so only the first line of their comparison is the same.
+  [/wavetank report(?= \$\()/, '$& --no-open'],
   [/--seeds 1\.\.100\b/, '--seeds 1..1'],
   // The first time, the failure is not shrunk. The second time, one seed passes.
   [
@@ -63,6 +65,7 @@ const WALL = String.raw`[\d.]+ (?:µs|ms|s|min)(?: \d+ s)?`;
 /** Everything that differs between two runs of one seed. */
 const MASKS: Replacements = [
   [/\d{8}T\d{6}Z/g, '<time>'],
+  [/_[\da-f]{6}\.html/g, '.html'],
   [
     new RegExp(
       String.raw`\b(virtual time|simulated|tested|tried|healed) in ${WALL}( \([\d,.]+×\))?`,

@@ -1,0 +1,87 @@
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { measuredSeeds } from '../../testing/samples/sample-measured.ts';
+import { SAMPLE_RESULTS } from '../../testing/samples/sample-soak.ts';
+import { saveNight } from '../../testing/samples/saved-night.ts';
+
+const OLD_RUNS = ['first/ledger/20261218T165838Z-3', 'third/ledger/20261226T062338Z-2'] as const;
+const OLD_SOAKS = ['first/soak/20261218T165902Z', 'third/soak/20261226T062339Z'] as const;
+
+let home = '';
+const report = (...args: string[]) => wavetankIn(home, 'report', ...args, '--no-open');
+
+beforeAll(() => {
+  home = mkdtempSync(join(tmpdir(), 'wavetank-compare-'));
+  for (const nth of ['first', 'third']) {
+    const kept = fileURLToPath(new URL(`../../testing/${nth}-trace/kept`, import.meta.url));
+    cpSync(kept, join(home, nth), { recursive: true });
+  }
+  const lost = SAMPLE_RESULTS.filter(({ seed }) => seed === '10');
+  saveNight(join(home, 'store'), 1, measuredSeeds(100, 20));
+  saveNight(join(home, 'store'), 2, [...lost, ...measuredSeeds(200, 20, { downtime: 2 })]);
+});
+
+afterAll(() => rmSync(home, { recursive: true }));
+
+test('two soaks give a short table and a page, and a regression fails nothing', async () => {
+  const { exitCode, stdout } = await report('ledger-1', 'ledger-2');
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatchInlineSnapshot(`
+    "From A to B: 1 failure appeared (lost data); 1 figure is worse
+    A            ✓ valid: ledger on simulated TiDB, 20 seeds
+                 store/soak/ledger-1
+    B            ✗ invalid: ledger on simulated TiDB, 21 seeds
+                 store/soak/ledger-2
+    set-up       the same
+    failures     appeared: lost data in 1 seed: acc17 lost a posting
+    figure                                      A          B
+    downtime when TiKV was killed          15.1 s     29.9 s  +98 % worse
+    throughput without a fault               20/s     18.6/s  no clear difference
+    downtime when PD was paused             8.2 s      7.9 s  no clear difference
+    memory of the verification per row  395 bytes  406 bytes  no clear difference
+    latency without a fault                7.1 ms     6.9 ms  no clear difference
+    peak memory of the verification     458.0 KiB  469.2 KiB  no clear difference
+    peak memory of TiDB                   1.2 MiB    1.2 MiB  no clear difference
+    report: store/compare/ledger-1_ledger-2_cf0a0e.html"
+  `);
+  expect(existsSync(join(home, stdout.split('report: ')[1] ?? 'none'))).toBe(true);
+});
+
+test.each([
+  ['run', OLD_RUNS],
+  ['soak', OLD_SOAKS],
+])('--json compares a %s of one earlier release with that of another', async (kind, folders) => {
+  const { exitCode, stdout } = await report(...folders, '--json');
+  const comparison = JSON.parse(stdout) as ResultComparison;
+  expect([exitCode, comparison.schema, comparison.kind]).toEqual([
+    0,
+    'wavetank.comparison/1',
+    kind,
+  ]);
+  expect(comparison.setup.map(({ name }) => name)).toContain('Wavetank');
+});
+
+test('a run does not differ from itself', async () => {
+  const { stdout } = await report(OLD_RUNS[1], OLD_RUNS[1], '--json');
+  const { setup, figures } = JSON.parse(stdout) as ResultComparison;
+  expect(setup).toEqual([]);
+  expect(figures.length).toBeGreaterThan(0);
+  expect(figures.map(({ a }) => a)).toEqual(figures.map(({ b }) => b));
+});
+
+test.each([
+  [[OLD_RUNS[0], 'ledger-1'], /is a run, and \S+ledger-1 is a soak: name two runs or two soaks/],
+  [['store', 'ledger-1'], /store is a results folder, and /],
+  [['ledger-1', 'store/soak/ledger-3'], /ledger-3/],
+  [['ledger-1', '--json'], /--json applies to a comparison: name two runs or two soaks/],
+])('report %j is refused', async (args, message) => {
+  expect(await report(...args)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(message),
+  });
+});

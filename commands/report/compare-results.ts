@@ -1,0 +1,63 @@
+import { formatCommand } from '../../base/format-command.ts';
+import { UsageError } from '../../base/usage-error.ts';
+import { type ComparedResult, compareResults } from '../../reports/comparison/compare.ts';
+import { type ChartedRun, chartedRun } from '../../reports/comparison/comparison-data.ts';
+import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { comparedRun } from '../../runner/compare/compared-run.ts';
+import { comparisonPage, comparisonPath } from '../../runner/compare/comparison-page.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
+import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
+import { comparedSoak } from '../../runner/soak/compared-soak.ts';
+import { readFigures, sampledSeeds } from '../../runner/soak/soak-figures.ts';
+import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { findResult, type SavedResult } from './find-result.ts';
+import { readSoak } from './soak-state.ts';
+import { type Notify, savePage } from './write-page.ts';
+
+const KINDS: Readonly<Record<SavedResult['kind'], string>> = {
+  run: 'a run',
+  soak: 'a soak',
+  reproduction: 'a reproduction',
+  sweep: 'a quota sweep',
+  store: 'a results folder',
+};
+
+/** `wavetank report A B`: compares two saved results, and writes their page. */
+export async function compareSaved(
+  names: readonly [string, string],
+  flags: OutFlags,
+  notify: Notify,
+): Promise<ResultComparison & { readonly page: string }> {
+  const first = await findResult(names[0], flags);
+  const second = await findResult(names[1], flags);
+  if (first.kind !== second.kind || (first.kind !== 'run' && first.kind !== 'soak')) {
+    throw new UsageError(
+      `${first.folder} is ${KINDS[first.kind]}, and ${second.folder} is ${KINDS[second.kind]}: ` +
+        `name two runs or two soaks. To open one of them: ${formatCommand('report', [first.folder])}`,
+    );
+  }
+  const [a, b] = [readSide(first, notify), readSide(second, notify)];
+  const comparison = compareResults(a.result, b.result);
+  const path = comparisonPath(await outOf(flags), comparison);
+  const runs = a.charts && b.charts && ([a.charts, b.charts] as const);
+  const html = comparisonPage(path, { comparison, ...(runs && { runs }) });
+  return { ...comparison, page: savePage(path, html, notify) };
+}
+
+function readSide(
+  { kind, folder: path }: SavedResult,
+  notify: Notify,
+): { readonly result: ComparedResult; readonly charts?: ChartedRun } {
+  const unfinished = `${path} has not ended; comparing its results so far`;
+  if (kind === 'run') {
+    const report = readStoredReport(path);
+    if (report.running !== undefined) notify(unfinished);
+    return { result: comparedRun(report), charts: chartedRun(report) };
+  }
+  const folder = SoakFolder.open(path);
+  const { state, report, results } = readSoak(folder);
+  if (state !== 'ended') notify(unfinished);
+  // The history of a workflow has the summaries of a soak, but not its results log.
+  const runs = results.length > 0 ? sampledSeeds(results) : (readFigures(folder) ?? []);
+  return { result: comparedSoak(folder, report, runs) };
+}

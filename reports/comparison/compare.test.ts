@@ -1,0 +1,171 @@
+import { describe, expect, test } from 'vitest';
+import type { RunCheck } from '../../checker/run-check.ts';
+import { sampledSeeds } from '../../runner/soak/soak-figures.ts';
+import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
+import { SAMPLE_RESULTS, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
+import type { FigureResult, ResultComparison } from '../model/comparison.ts';
+import { type ComparedResult, compareResults } from './compare.ts';
+import { describeComparison } from './comparison-words.ts';
+import { figuresOf } from './sampled-run.ts';
+
+const KILL = 'downtime when TiKV was killed';
+
+function soak(first: number, seeds: number, build: SampleBuild = {}): ComparedResult {
+  return {
+    kind: 'soak',
+    side: { folder: `soak-${first}`, title: 'ledger', verdict: 'valid' },
+    setup: [],
+    isSimulated: true,
+    lengthUs: 100,
+    failures: [],
+    expected: [],
+    runs: sampledSeeds(measuredSeeds(first, seeds, build)),
+  };
+}
+
+function named(wanted: FigureResult, { figures }: ResultComparison): string[] {
+  return figures.filter(({ result }) => result === wanted).map(({ name }) => name);
+}
+
+describe('soaks with different seeds', () => {
+  const pairs = (count: number, build?: SampleBuild): ResultComparison[] =>
+    Array.from({ length: count }, (_, nth) =>
+      compareResults(soak(100 * nth + 1, 20), soak(100 * nth + 51, 20, build)),
+    );
+
+  test('of one build are rarely called worse', () => {
+    const alarms = pairs(100).filter((comparison) => named('worse', comparison).length > 0);
+    expect(alarms.length).toBeLessThanOrEqual(3);
+  });
+
+  test.each([
+    [{ downtime: 2 }, [KILL]],
+    [
+      { verificationMemory: 2 },
+      ['memory of the verification per row', 'peak memory of the verification'],
+    ],
+  ])('name the figures that %o has doubled, and no others', (build, names) => {
+    for (const comparison of pairs(10, build)) {
+      expect(named('worse', comparison).sort()).toEqual(names);
+    }
+  });
+
+  test('are better in the other direction, and the largest change comes first', () => {
+    const comparison = compareResults(
+      soak(1, 20, { downtime: 4, verificationMemory: 2 }),
+      soak(51, 20),
+    );
+    expect(comparison.figures[0]).toMatchObject({ name: KILL, result: 'better' });
+    expect(describeComparison(comparison)).toBe('3 figures are better');
+  });
+
+  test('have too few samples if each has three seeds, however large the change', () => {
+    const comparison = compareResults(soak(1, 3), soak(51, 3, { downtime: 10 }));
+    expect(new Set(comparison.figures.map(({ result }) => result))).toEqual(
+      new Set(['too few samples']),
+    );
+    expect(describeComparison(comparison)).toContain('too few samples');
+  });
+
+  test('do not report a certain change of 5 %', () => {
+    const comparison = compareResults(soak(1, 300), soak(501, 300, { downtime: 1.05 }));
+    const figure = comparison.figures.find(({ name }) => name === KILL);
+    expect(figure).toMatchObject({ result: 'no clear difference' });
+    expect(figure?.p).toBeLessThan(0.001);
+  });
+});
+
+test('three seeds are enough if both soaks have the same, unless their generators differ', () => {
+  const [a, b] = [soak(1, 3), soak(1, 3, { downtime: 2 })];
+  expect(named('worse', compareResults(a, b))).toEqual([KILL]);
+  const setup = [{ name: 'generator', value: 'version 9', role: 'generator' }] as const;
+  expect(named('worse', compareResults(a, { ...b, setup }))).toEqual([]);
+});
+
+test('faults without downtime do not hide that the others have doubled', () => {
+  const withDowntimes = (factor: number): ComparedResult => {
+    const waits = Array.from({ length: 12 }, (_, nth) => [factor * (100 + 5 * nth), 1]);
+    const histogram = { 0: 20, ...Object.fromEntries(waits) };
+    const counters = { faults: { effective: 32, downtime: { 'kill tikv': { histogram } } } };
+    return { ...soak(1, 0), runs: [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }] };
+  };
+  expect(named('worse', compareResults(withDowntimes(1), withDowntimes(2)))).toEqual([KILL]);
+});
+
+describe('like is compared with like', () => {
+  const [a, b] = [soak(1, 20), soak(51, 20, { downtime: 2, verificationMemory: 2 })];
+  const on = (value: string, isSimulated: boolean) =>
+    ({ isSimulated, setup: [{ name: 'machine', value, role: 'machine' }] }) as const;
+
+  test('another load makes every figure incomparable', () => {
+    const setup = [{ name: 'concurrency', value: '8', role: 'load' }] as const;
+    const comparison = compareResults(a, { ...b, setup });
+    expect(named('incomparable', comparison)).toHaveLength(comparison.figures.length);
+    expect(comparison.notes).toEqual([
+      'The loads differ (concurrency), so no figure is comparable.',
+    ]);
+  });
+
+  test('another machine matters on real servers, and only for some figures', () => {
+    const real = compareResults({ ...a, ...on('x', false) }, { ...b, ...on('y', false) });
+    expect(named('incomparable', real)).toContain(KILL);
+    expect(named('worse', real)).toHaveLength(2);
+    expect(real.notes).toEqual([expect.stringContaining('The machines differ')]);
+    const simulated = compareResults({ ...a, ...on('x', true) }, { ...b, ...on('y', true) });
+    expect(named('incomparable', simulated)).toEqual([]);
+    expect(simulated.setup).toEqual([{ name: 'machine', a: 'x', b: 'y' }]);
+  });
+
+  test('a machine that was not recorded is assumed to be the same, and that is said', () => {
+    const comparison = compareResults({ ...a, isSimulated: false }, { ...b, ...on('y', false) });
+    expect(named('worse', comparison)).toContain(KILL);
+    expect(comparison.notes).toEqual([expect.stringContaining('assumed to be the same')]);
+  });
+
+  test('a longer workload makes only the peaks incomparable', () => {
+    expect(named('incomparable', compareResults(a, { ...b, lengthUs: 200 })).sort()).toEqual([
+      'peak memory of TiDB',
+      'peak memory of the verification',
+    ]);
+  });
+});
+
+describe('failures', () => {
+  const failing = (...seeds: string[]): ComparedResult => ({
+    ...soak(1, 0),
+    failures: sampleSoakReport(SAMPLE_RESULTS.filter(({ seed }) => seeds.includes(seed))).failures,
+  });
+  const changesOf = ({ failures }: ResultComparison) =>
+    failures.map(({ change, check }) => `${check} ${change}`);
+
+  test('that appear, remain or disappear are listed by their harm', () => {
+    const comparison = compareResults(failing('9', '12'), failing('10', '11'));
+    expect(changesOf(comparison)).toEqual([
+      'ledger.acked-present appeared',
+      'ledger.total-zero remains',
+      'worker disappeared',
+    ]);
+    expect(describeComparison(comparison)).toBe(
+      '1 failure appeared (lost data); 1 failure disappeared',
+    );
+  });
+
+  test('that have become expected have not disappeared', () => {
+    const a = failing('10');
+    const b = { ...failing(), expected: a.failures.flatMap(({ violations }) => violations) };
+    expect(changesOf(compareResults(a, b))).toEqual(['ledger.acked-present remains']);
+  });
+});
+
+test('the counters of a check without figures of its own are compared as they are', () => {
+  const check: RunCheck = {
+    name: 'retries',
+    start: () => ({ count: () => ({}) }),
+    describe: () => ({}),
+  };
+  const figures = figuresOf({ retries: { total: 7, byCode: { 9007: 2 } } }, [check]);
+  expect(figures.map(({ name, samples }) => [name, samples])).toEqual([
+    ['retries.total', [7]],
+    ['retries.byCode.9007', [2]],
+  ]);
+});

@@ -1,0 +1,13 @@
+import { fillPage, readTemplate } from '../template.ts';
+import { renderComparisonText } from '../text/comparison-text.ts';
+import type { ComparisonPageData } from './comparison-data.ts';
+import { describeComparison } from './comparison-words.ts';
+
+export function renderComparisonHtml(data: ComparisonPageData): string {
+  const { comparison } = data;
+  return fillPage(readTemplate('comparison'), {
+    title: `${describeComparison(comparison)} · two ${comparison.kind}s · Wavetank`,
+    plain: renderComparisonText(comparison, { colour: false, verbose: true }),
+    data,
+  });
+}

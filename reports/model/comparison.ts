@@ -1,0 +1,87 @@
+import type { VerdictKind } from '../../checker/checker.ts';
+import type { FigureUnit } from '../../checker/figures.ts';
+import type { HarmSummary } from './failure-group.ts';
+
+/** Output of `report A B --json`. Every change is that from A to B. */
+export interface ResultComparison {
+  /** Name and version of this format. */
+  readonly schema: 'wavetank.comparison/1';
+  /** What both results are. */
+  readonly kind: 'run' | 'soak';
+  /** The first result. */
+  readonly a: ComparedSide;
+  /** The second result. */
+  readonly b: ComparedSide;
+  /** Only what differs. */
+  readonly setup: readonly SetupDifference[];
+  /** The failures of either result, the worst harm first. */
+  readonly failures: readonly ComparedFailure[];
+  /** Those that are worse or better come first, the largest change first. */
+  readonly figures: readonly ComparedFigure[];
+  /** Which figures are incomparable and why, and what was assumed; one sentence each. */
+  readonly notes: readonly string[];
+  /** Path of the HTML page; absent if it could not be written. */
+  readonly page?: string;
+}
+
+/** One of the two results. */
+export interface ComparedSide {
+  /** Its folder. */
+  readonly folder: string;
+  /** Its case, its target, and its seed or the number of its seeds. */
+  readonly title: string;
+  /** Its verdict. */
+  readonly verdict: VerdictKind;
+}
+
+/** A part of the set-up that differs. */
+export interface SetupDifference {
+  /** `version`, `commit`, `faults`, `machine`, or the flag of a setting. */
+  readonly name: string;
+  /** Its value in A; empty if it was not set or not recorded. */
+  readonly a: string;
+  /** Its value in B; empty if it was not set or not recorded. */
+  readonly b: string;
+}
+
+/** A distinct failure. Its fields are those of B, unless it has disappeared. */
+export interface ComparedFailure {
+  /** Whether only B has it, only A, or both. */
+  readonly change: 'appeared' | 'disappeared' | 'remains';
+  /** All that it did to users, the worst first; empty if it only prevented a verdict. */
+  readonly harms: readonly HarmSummary[];
+  /** The check that failed. */
+  readonly check: string;
+  /** Its cause in one sentence. */
+  readonly cause: string;
+  /** Number of seeds that had it. */
+  readonly count: number;
+}
+
+/** `higher` and `lower` are clear changes of a figure for which neither is a regression. */
+export type FigureResult =
+  | 'worse'
+  | 'better'
+  | 'higher'
+  | 'lower'
+  | 'no clear difference'
+  | 'too few samples'
+  | 'incomparable';
+
+/** A figure that at least one of the results has measured. */
+export interface ComparedFigure {
+  /** Such as `downtime when TiKV was killed`. */
+  readonly name: string;
+  /** The unit of its values. A `share` is between 0 and 1. */
+  readonly unit: FigureUnit;
+  /** Its value in A; absent without a sample. */
+  readonly a?: number;
+  /** Its value in B; absent without a sample. */
+  readonly b?: number;
+  /** The numbers of samples of A and of B that were compared. */
+  readonly samples: readonly [a: number, b: number];
+  /** The probability of such a difference by chance; absent if it was not tested. */
+  readonly p?: number;
+  /** What the samples support. */
+  readonly result: FigureResult;
+}

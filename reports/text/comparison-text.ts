@@ -1,0 +1,80 @@
+import { counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
+import {
+  describeChange,
+  describeComparison,
+  describeFailureHarms,
+  describeOthers,
+  formatFigure,
+  hasChanged,
+} from '../comparison/comparison-words.ts';
+import type { ComparedFailure, ComparedFigure, ResultComparison } from '../model/comparison.ts';
+import { signed } from '../wording.ts';
+import { rowLines } from './row-lines.ts';
+import { fitted, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
+
+/** The page and `--verbose` have all. */
+const FAILURES_SHOWN = 5;
+const UNCHANGED_SHOWN = 6;
+
+/** What has changed, then the set-up, the failures, and a table of the figures. */
+export function renderComparisonText(comparison: ResultComparison, options: TextOptions): string {
+  const { setup, notes, page } = comparison;
+  const sides = (['a', 'b'] as const).map((side) => {
+    const { title, verdict, folder } = comparison[side];
+    return { name: side.toUpperCase(), lines: [`${signed(verdict)}: ${title}`, folder] };
+  });
+  const differences = setup.map(({ name, a, b }) => `${name}: ${a || '–'} → ${b || '–'}`);
+  const rows = [
+    ...sides,
+    { name: 'set-up', lines: differences.length === 0 ? ['the same'] : differences },
+    { name: 'failures', lines: failureLines(comparison, options) },
+  ];
+  const lines = [
+    fitted(options, painted(options, 'plain', `From A to B: ${describeComparison(comparison)}`)),
+    ...rowLines(
+      rows.map((row) => ({ ...row, lines: row.lines.map(oneLine) })),
+      options,
+    ),
+    ...figureLines(comparison.figures, options),
+    ...notes.map((note) => fitted(options, oneLine(note))),
+    page !== undefined && `report: ${oneLine(page)}`,
+  ];
+  return `${joined(lines)}\n`;
+}
+
+function failureLines({ failures, kind }: ResultComparison, { verbose }: TextOptions): string[] {
+  if (failures.length === 0) return ['none'];
+  const changed = failures.filter(({ change }) => change !== 'remains');
+  const shown = verbose ? failures : changed.slice(0, FAILURES_SHOWN);
+  const lineOf = (failure: ComparedFailure): string =>
+    `${failure.change}: ${describeFailureHarms(failure, kind)}: ${shortened(failure.cause)}`;
+  const hidden = failures.filter((failure) => !shown.includes(failure));
+  const counts = [...groupBy(hidden, ({ change }) => change)].map(([change, { length }]) =>
+    change === 'remains' ? `${counted(length, 'failure')} in both` : `${length} more ${change}`,
+  );
+  return [...shown.map(lineOf), ...counts];
+}
+
+function figureLines(figures: readonly ComparedFigure[], options: TextOptions): string[] {
+  const most = figures.filter(hasChanged).length + UNCHANGED_SHOWN;
+  const comparable = figures.filter(({ result }) => result !== 'incomparable');
+  const shown = options.verbose ? figures : comparable.slice(0, most);
+  if (shown.length === 0) return [];
+  const cells = shown.map((figure) => {
+    const { name, unit, a, b, result } = figure;
+    // As in benchstat, a change that may be noise is not given as a number.
+    const verdict = hasChanged(figure) ? `${describeChange(figure)} ${result}`.trim() : result;
+    return [oneLine(name), formatFigure(a, unit), formatFigure(b, unit), verdict] as const;
+  });
+  const table = [['figure', 'A', 'B', ''] as const, ...cells];
+  const widthOf = (column: 0 | 1 | 2): number =>
+    Math.max(...table.map((row) => row[column].length));
+  const lines = table.map(([name, a, b, verdict]) =>
+    [name.padEnd(widthOf(0)), a.padStart(widthOf(1)), b.padStart(widthOf(2)), verdict]
+      .join('  ')
+      .trimEnd(),
+  );
+  const hidden = figures.slice(shown.length);
+  return hidden.length === 0 ? lines : [...lines, describeOthers(hidden)];
+}

@@ -1,0 +1,43 @@
+import { count } from '../../base/counted.ts';
+import { countPerformance, PERFORMANCE } from '../../checker/rows/performance.ts';
+import { countsAsFault } from '../../nemesis/fault-kinds.ts';
+import type { ComparedResult } from '../../reports/comparison/compare.ts';
+import { figuresOf } from '../../reports/comparison/sampled-run.ts';
+import { groupFailures } from '../../reports/failures/group.ts';
+import { harmsOf } from '../../reports/failures/rank.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
+import { targetName } from '../../reports/target-name.ts';
+import { composeMeasurements } from '../report/compose-measurements.ts';
+import { entriesOfSettings, entriesOfVersions } from './setup.ts';
+
+export function comparedRun(report: RunReport): ComparedResult {
+  const { summary, configuration, versions, phases } = report;
+  const { runDir: folder, verdict, seed, violations = [] } = summary;
+  const version = summary.servers?.versions.join(', ') || targetName(summary);
+  const faults = report.faults.filter(countsAsFault).map(({ fault }) => fault);
+  const safety = phases.find(({ name }) => name === 'safety');
+  // A run of an earlier release has no such counters, but it has the data of its charts.
+  const counters = {
+    [PERFORMANCE.name]: countPerformance(composeMeasurements(report, 0)),
+    ...summary.counters,
+  };
+  return {
+    kind: 'run',
+    side: { folder, verdict, title: `${summary.case} on ${targetName(summary)}, seed ${seed}` },
+    setup: [
+      ...entriesOfVersions(version, versions),
+      ...entriesOfSettings([{ name: 'case', value: summary.case }, ...configuration]),
+      { name: 'faults', value: `${count(faults.length)} injected` },
+      { name: 'kinds of fault', value: [...new Set(faults)].sort().join(', ') },
+    ],
+    isSimulated: summary.hash !== '' || summary.lostTrace === true,
+    lengthUs: safety === undefined ? 0 : safety.untilUs - safety.fromUs,
+    failures: groupFailures([summary]).map((occurrences) => {
+      const own = occurrences.flatMap((one) => one.violations);
+      const { check, cause } = occurrences[0].cause;
+      return { check, cause, violations: own, harms: harmsOf(own), count: 1 };
+    }),
+    expected: violations.filter(({ isExpected }) => isExpected),
+    runs: [{ seed, case: summary.case, figures: figuresOf(counters) }],
+  };
+}

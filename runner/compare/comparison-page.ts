@@ -1,0 +1,32 @@
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { ComparisonPageData } from '../../reports/comparison/comparison-data.ts';
+import { renderComparisonHtml } from '../../reports/comparison/comparison-html.ts';
+import { linkTo } from '../../reports/link.ts';
+import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { FILES } from '../store/run-folder.ts';
+
+/** Folder of all comparisons inside the store. */
+const COMPARISONS = 'compare';
+
+/** Two names of this length fit a file name on every file system, also in UTF-8. */
+const NAME_CHARS = 28;
+
+/** The same pair has the same page. Folders with equal names differ in the digest. */
+export function comparisonPath(out: string, { a, b }: ResultComparison): string {
+  const folders = [a, b].map(({ folder }) => resolve(folder));
+  const names = folders.map((folder) => basename(folder).slice(0, NAME_CHARS));
+  const places = folders.map((folder) => linkTo(folder, out));
+  const digest = createHash('sha256').update(places.join('\n')).digest('hex').slice(0, 6);
+  return join(out, COMPARISONS, `${names.join('_')}_${digest}.html`);
+}
+
+/** The page that is to be saved at `path`. */
+export function comparisonPage(path: string, data: Omit<ComparisonPageData, 'links'>): string {
+  const linkOf = (side: 'a' | 'b'): string => {
+    const report = join(data.comparison[side].folder, FILES.html);
+    return existsSync(report) ? linkTo(report, dirname(path)) : '';
+  };
+  return renderComparisonHtml({ ...data, links: [linkOf('a'), linkOf('b')] });
+}

@@ -1,0 +1,39 @@
+/** The set-up of a result, as a comparison lists it. */
+import type { SetupEntry } from '../../reports/comparison/compare.ts';
+import type { ReportedSetting, Versions } from '../../reports/model/run-report.ts';
+import { CASE_SETTINGS } from '../settings/options.ts';
+import { SETTINGS, type SettingName } from '../settings/settings.ts';
+
+const flagsOf = (names: readonly SettingName[]): string[] =>
+  names.map((name) => SETTINGS[name].flag);
+
+/** These decide what the clients do. All others configure the system that is being compared. */
+const LOAD = new Set(['case', ...flagsOf([...CASE_SETTINGS, 'preset', 'scaleDenominator'])]);
+
+/** The probe's queries are few, but they are meant to exceed their quota. */
+const PROBE = new Set(flagsOf(['quotaProbe']));
+
+/** The version has its own entry, and the paths are those of one machine. */
+const NOT_LISTED = new Set(flagsOf(['profile', 'out', 'passwordFile', 'logFiles']));
+
+export function entriesOfSettings(settings: readonly ReportedSetting[]): SetupEntry[] {
+  return settings
+    .filter(({ name }) => !NOT_LISTED.has(name))
+    .map(({ name, value }) => {
+      if (PROBE.has(name)) return { name, value, role: 'probe' };
+      return LOAD.has(name) ? { name, value, role: 'load' } : { name, value };
+    });
+}
+
+/** @param version of the database */
+export function entriesOfVersions(version: string, versions: Versions): SetupEntry[] {
+  const { wavetank, commit, machine } = versions;
+  return [
+    { name: 'version', value: version },
+    { name: 'commit', value: commit ?? '' },
+    { name: 'Wavetank', value: wavetank },
+    ...(machine === undefined
+      ? []
+      : [{ name: 'machine', value: machine, role: 'machine' } as const]),
+  ];
+}
