@@ -43,7 +43,9 @@ describe('a store written before traces had a version', () => {
   test('is listed whole: a failed run and a failed soak', () => {
     const { runs, soaks } = readStore(OUT);
     expect(runs).toMatchObject([{ seed: '3', verdict: 'invalid', simulatedSeconds: 33.1 }]);
-    expect(soaks).toMatchObject([{ seeds: '3..5', verdict: 'invalid', failures: [{ seed: '4' }] }]);
+    expect(soaks).toMatchObject([
+      { seeds: '3..5', verdict: 'invalid', failures: [{ seeds: ['4'] }] },
+    ]);
   });
 
   test('can be resumed: a soak has its plan and its results', async () => {

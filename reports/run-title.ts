@@ -41,7 +41,7 @@ export function leadOfRun({ violations = [], headline }: RunSummary): RunLead {
   if (stated === undefined || harms.length === 0) return { harms, relation: '' };
   const isCause = groupFailures([{ violations }])
     .flat()
-    .filter(({ cause }) => cause === stated)
+    .filter((own) => own.cause === stated || (stated.isTraced && own.violations.includes(stated)))
     .some((own) => own.violations.some(({ cause }) => cause === worse.at(-1)?.cause));
   return { harms, relation: isCause ? 'Probable cause' : 'First violation' };
 }

@@ -193,7 +193,7 @@ describe('on a full disk a failure still sets the exit code, and the files are r
     const options = { cwd: folder, reject: false } as const;
     const { exitCode, stdout, stderr } = await execa(process.execPath, args, options);
     expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^✗ invalid: /)]);
-    expect(`${stdout}${stderr}`).toMatch(/cannot write night\/\S+: no space left on the device/);
+    expect(`${stdout}${stderr}`).toMatch(/cannot\s+write night\/\S+: no space left on the device/);
     expect(loggedResults().map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual(seeds);
     expect(readdirSync(join(folder, 'night')).filter((name) => name.endsWith('.new'))).toEqual([]);
   });
