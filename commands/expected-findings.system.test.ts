@@ -48,23 +48,26 @@ const WRONG_TOTAL = 'bank.balances: wrong-total';
 test.each([
   [`run ${UNLOCKED} --seed=1`, 'run.json'],
   [`soak ${UNLOCKED} --accounts=4 --seeds=1 --no-shrink`, 'summary.json'],
-])('the printed line accepts the failure of %s, which stays visible', async (command, json) => {
-  const failed = await wavetank(command);
-  expect(failed).toMatchObject({ exitCode: 1, lines: [`  - "${WRONG_TOTAL}"`] });
-  await expectOnPage(failed.page, `- "${WRONG_TOTAL}"`);
-  expect((await wavetank(command, `--expected-findings=${WRONG_TOTAL}`)).exitCode).toBe(0);
-  configure(failed.lines, 'other.yaml');
-  expect((await wavetank(command, '--config=other.yaml')).exitCode).toBe(0);
+])(
+  'a line that a user writes accepts the corrupt data of %s, which stays visible',
+  async (command, json) => {
+    const lines = [`  - "${WRONG_TOTAL}"`];
+    expect(await wavetank(command)).toMatchObject({ exitCode: 1, lines: [] });
+    expect((await wavetank(command, `--expected-findings=${WRONG_TOTAL}`)).exitCode).toBe(0);
+    configure(lines, 'other.yaml');
+    expect((await wavetank(command, '--config=other.yaml')).exitCode).toBe(0);
 
-  configure(failed.lines);
-  const { exitCode, text, read, page } = await wavetank(command);
-  expect(exitCode).toBe(0);
-  expect(text).toContain(`expected     ${WRONG_TOTAL}`);
-  expect(text).not.toMatch(/✗|--config/);
-  expect(read(json)).toMatch(/"expected":[^}]*wrong-total/);
-  expect(read('junit.xml')).toMatch(/<skipped message="expected.*wrong-total/);
-  await expectOnPage(page, `expected${WRONG_TOTAL}`);
-});
+    configure(lines);
+    const { exitCode, text, read, page } = await wavetank(command);
+    expect(exitCode).toBe(0);
+    expect(text).toContain(`expected     ${WRONG_TOTAL}`);
+    expect(text).toMatch(/^✓ valid: data was corrupted as expected/m);
+    expect(text).not.toMatch(/✗|--config/);
+    expect(read(json)).toMatch(/"expected":[^}]*wrong-total/);
+    expect(read('junit.xml')).toMatch(/<skipped message="expected.*wrong-total/);
+    await expectOnPage(page, `expected${WRONG_TOTAL}`);
+  },
+);
 
 test('an expected invariant leaves a valid run that says what is undecided', async () => {
   const command = 'run ledger --preset=hot --run-time=4s --seed=1 --bug=txn.staleForUpdateTs';
@@ -72,7 +75,7 @@ test('an expected invariant leaves a valid run that says what is undecided', asy
   const { exitCode, text } = await wavetank(command);
   expect(exitCode).toBe(0);
   expect(text).toContain('An expected violation of an invariant ended the run early.');
-  expect(text).toMatch(/left \d+ checks undecided/);
+  expect(text).toMatch(/^undecided +\d+ checks, because of an expected violation/m);
   expect(text).toMatch(/^money +\? not decided/m);
 });
 
@@ -84,12 +87,14 @@ test('one defect of memory control is one cause, and each signature needs its li
   expect(failed.text).not.toContain(WAVETANK_DEFECT);
   const panic = '  - "session panic: untyped cancellation"';
   expect(failed.lines).toContain(panic);
+  await expectOnPage(failed.page, panic.trim());
   expect(failed.lines).toContain('  - "quota.clean-cancel: 1105"');
   configure([panic]);
-  expect(await wavetank(command)).toMatchObject({
-    exitCode: 1,
-    lines: failed.lines.filter((line) => line !== panic),
-  });
+  const { exitCode, lines } = await wavetank(command);
+  expect([exitCode, lines.toSorted()]).toEqual([
+    1,
+    failed.lines.filter((line) => line !== panic).sort(),
+  ]);
   configure(failed.lines);
   expect((await wavetank(command)).exitCode).toBe(0);
 });
@@ -106,7 +111,7 @@ test('money is not called conserved after an expected violation of the ledger', 
     check.name === 'ledger.total-zero' ? { ...check, expected } : check,
   );
   const text = renderText(report, { colour: false, verbose: true });
-  expect(text).toContain('ledger.total-zero violated as expected');
+  expect(text).toMatch(/^money +a wrong answer, as expected \(ledger\.total-zero\)/m);
   expect(text).not.toContain('conserved');
 });
 
@@ -120,7 +125,8 @@ test('a run and a soak say that a failure without a defect is one of Wavetank', 
   const soak = saveNight(cwd, 20, seeds);
   expect([run.summary.exitCode, soak.exitCode]).toEqual([1, 1]);
   expect(renderText(run, { colour: false })).toContain(WAVETANK_DEFECT);
-  expect(renderSoakText(soak, { colour: false })).toContain(`seed 10: ${WAVETANK_DEFECT}`);
+  const unwrapped = renderSoakText(soak, { colour: false }).replaceAll('\n  ', ' ');
+  expect(unwrapped).toContain(`seed 10: ${WAVETANK_DEFECT}`);
   writeFileSync(join(cwd, 'run.html'), renderHtml(run));
   await expectOnPage(join(cwd, 'run.html'), WAVETANK_DEFECT);
   await expectOnPage(soak.page ?? '', WAVETANK_DEFECT);

@@ -94,7 +94,7 @@ test.each([
 ])(
   'the title of the issue for "%s" begins with the worst harm and its seed',
   async (OVERVIEW, harm, counts) => {
-    const night = { RESULT: 'failure', OVERVIEW };
+    const night = { RESULT: 'failure', TITLE: 'The nightly Wavetank soak failed', OVERVIEW };
     const { stdout } = await step(await initialized('sim'), 'report the night in an issue', night);
     expect(stdout).toContain(`--title ${harm}The nightly Wavetank soak failed${counts} --body`);
   },

@@ -39,8 +39,8 @@ test('the page has the verdict, then the failures with their reports, then cover
     expect(await page.locator('.context').textContent()).toContain('ledger on simulated TiDB');
     expect(await page.locator('#changes .badge').allTextContents()).toEqual([
       'new',
-      'new',
       'known since 2026-11-20',
+      'new',
     ]);
     expect(await page.locator('#cases tbody').textContent()).toContain(
       '3 invalid, 1 hung, 8 valid',
@@ -48,10 +48,12 @@ test('the page has the verdict, then the failures with their reports, then cover
     expect(await page.locator('.totals').isVisible()).toBe(false);
     await page.getByLabel('Filter seeds').fill('acked');
     await expect.poll(() => page.locator('#finished td.num').allTextContents()).toEqual(['10']);
-    expect(await page.locator('h1').textContent()).toBe('Failures: 2 new, 1 known');
+    expect(await page.locator('h1').textContent()).toBe(
+      'Lost data in seed 10; causes: 2 new, 1 known',
+    );
     const other = page.getByRole('link', { name: '11', exact: true });
     expect(await other.getAttribute('href')).toMatch(/^runs\/11\/.*report.html$/);
-    const [added, , known] = await page.locator('.failure').allTextContents();
+    const [added, known] = await page.locator('.failure').allTextContents();
     expect(known).toContain('✗ invalid ×2 known since 2026-11-20 ledger.total-zero');
     expect(added).toContain(`✗ invalid ×1 new ledger.acked-present${cause}`);
     await page.getByRole('link', { name: 'Open the report of seed 9' }).click();

@@ -1,13 +1,15 @@
 /** Three seeded defects share a soak, and only one of its seeds loses a committed transfer. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { withPage } from '../../testing/browser.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { PROGRAM } from '../../testing/program.ts';
 
 const DEFECTS = 'client.undeterminedAsFail,mem.spillFileLeak,raft.followerSkipsWrite';
 const SOAK = ['soak', 'ledger', '--run-time=20s', '--jobs=1', '--no-shrink', `--bug=${DEFECTS}`];
@@ -17,9 +19,13 @@ let folder = '';
 let printed = '';
 let report: SoakReport;
 
+function wavetank(...args: string[]) {
+  return execa(process.execPath, [PROGRAM, ...args], { cwd: folder, reject: false });
+}
+
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'wavetank-harm-'));
-  const { stdout, exitCode } = await wavetankIn(folder, ...SOAK, '--seeds=1..8', '--folder=night');
+  const { stdout, exitCode } = await wavetank(...SOAK, '--seeds=1..8', '--folder=night');
   expect(exitCode).toBe(1);
   printed = stdout;
   report = JSON.parse(readFileSync(join(folder, 'night', 'summary.json'), 'utf8'));
@@ -55,13 +61,13 @@ test('the top of its page links to the seed that lost the transfer', async () =>
 test("a user's own lines accept the loss, but the result still begins with it", async () => {
   const entries = report.failures.flatMap(({ unexpected = [] }) => unexpected);
   const accepting = [...SOAK, '--seeds=7', `--expected-findings=${entries}`, '--keep-passing'];
-  const { stdout, exitCode } = await wavetankIn(folder, ...accepting);
+  const { stdout, exitCode } = await wavetank(...accepting);
   expect([stdout.split('\n')[0], exitCode]).toEqual([
     '✓ valid: data was lost as expected in seed 7',
     0,
   ]);
   expect(stdout).not.toContain('conserved');
-  const { stdout: listed } = await wavetankIn(folder, 'report', '7', '--no-open');
+  const { stdout: listed } = await wavetank('report', '7', '--no-open');
   const saved = join(folder, listed.replace('report: ', ''), '..', 'run.json');
   const { summary }: { summary: RunSummary } = JSON.parse(readFileSync(saved, 'utf8'));
   expect(summary.cause).not.toContain('conserved');
