@@ -85,5 +85,7 @@ const MASKS: Replacements = [
 /** The part of an output that must be the same in the guide and in any run of its command. */
 export function comparable(output: string, comparison: OutputComparison): string {
   if (comparison !== 'verdict') return MASKS.reduce((text, mask) => text.replace(...mask), output);
-  return [output.split('\n')[0], ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
+  // The rest of the first line names the versions, which depend on the seeds.
+  const [verdict] = output.split(/\n| on /);
+  return [verdict, ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
 }
