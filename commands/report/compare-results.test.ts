@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { compareResults } from '../../reports/comparison/compare.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { comparedRun } from '../../runner/compare/compared-run.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { measuredSeeds } from '../../testing/samples/sample-measured.ts';
 import { SAMPLE_RESULTS } from '../../testing/samples/sample-soak.ts';
@@ -64,6 +67,20 @@ test.each([
     kind,
   ]);
   expect(comparison.setup.map(({ name }) => name)).toContain('Wavetank');
+});
+
+test('simulated runs with different seeds have different quota probes', () => {
+  const stored = readStoredReport(join(home, OLD_RUNS[1]));
+  const withSeed = (seed: string) =>
+    comparedRun({
+      ...stored,
+      summary: { ...stored.summary, seed },
+      configuration: [{ name: 'quota-probe', value: 'on' }],
+    });
+  expect(compareResults(withSeed('1'), withSeed('1')).notes).toEqual([]);
+  expect(compareResults(withSeed('1'), withSeed('2')).notes).toEqual([
+    expect.stringContaining('The quota probes differ'),
+  ]);
 });
 
 test('a run does not differ from itself', async () => {

@@ -102,7 +102,7 @@ function testFigure(
     return { figure, values: { ...values, samples: [0, 0] } };
   }
   const samplesOf = (figures: Occurrences): readonly number[] =>
-    rules.design === 'paired' ? figures[0].samples : figures.map(valueOfFigure);
+    rules.design === 'paired' ? testedSamples(figures[0]) : figures.map(valueOfFigure);
   const strata = common.map(({ a, b }) => ({ a: samplesOf(a), b: samplesOf(b) }));
   // Both sides weigh a stratum alike, so another mix of cases does not move their values.
   const valueOn = (side: 'a' | 'b'): number =>
@@ -117,6 +117,13 @@ function testFigure(
     values: { a: valueOn('a'), b: valueOn('b'), samples },
     ...(isTestable && { test: twoPartTest(strata) }),
   };
+}
+
+/** Memory starts low in every run, so only the upper half of its samples tells about its peak. */
+function testedSamples({ statistic, samples }: Figure): readonly number[] {
+  if (statistic !== 'peak') return samples;
+  const kept = Math.max(LEAST_SAMPLES, Math.ceil(samples.length / 2));
+  return samples.toSorted((a, b) => b - a).slice(0, kept);
 }
 
 /**

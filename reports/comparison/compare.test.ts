@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { countPerformance } from '../../checker/rows/performance.ts';
 import type { RunCheck } from '../../checker/run-check.ts';
 import { sampledSeeds } from '../../runner/soak/soak-figures.ts';
 import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
@@ -90,6 +91,23 @@ test('faults without downtime do not hide that the others have doubled', () => {
     return { ...soak(1, 0), runs: [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }] };
   };
   expect(named('worse', compareResults(withDowntimes(1), withDowntimes(2)))).toEqual([KILL]);
+});
+
+test('a higher peak is found although the memory of both runs has grown from little', () => {
+  const withMebibytes = (...samples: number[]): ComparedResult => {
+    const counters = {
+      performance: countPerformance({
+        load: [],
+        verifications: [],
+        serverMemory: { tidb: samples },
+      }),
+    };
+    return { ...soak(1, 0), runs: [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }] };
+  };
+  // TiDB v8.5.3 in its first minute, without and with 400 MiB more of live heap.
+  const base = withMebibytes(306, 541, 776, 1015, 1252, 1453, 1454, 1471, 1489, 1507, 1527);
+  const larger = withMebibytes(768, 951, 1185, 1422, 1660, 1898, 2136, 2374, 2612, 2850, 3096);
+  expect(named('worse', compareResults(base, larger))).toEqual(['peak memory of TiDB']);
 });
 
 describe('like is compared with like', () => {

@@ -15,6 +15,11 @@ export function comparedRun(report: RunReport): ComparedResult {
   const { runDir: folder, verdict, seed, violations = [] } = summary;
   const version = summary.servers?.versions.join(', ') || targetName(summary);
   const faults = report.faults.filter(countsAsFault).map(({ fault }) => fault);
+  const isSimulated = summary.hash !== '' || summary.lostTrace === true;
+  // The seed generates the probe's queries, and those set the peak of a simulated server.
+  const isProbeOfSeed =
+    isSimulated &&
+    configuration.some(({ name, value }) => name === 'quota-probe' && value === 'on');
   const safety = phases.find(({ name }) => name === 'safety');
   // A run of an earlier release has no such counters, but it has the data of its charts.
   const counters = {
@@ -26,11 +31,12 @@ export function comparedRun(report: RunReport): ComparedResult {
     side: { folder, verdict, title: `${summary.case} on ${targetName(summary)}, seed ${seed}` },
     setup: [
       ...entriesOfVersions(version, versions),
+      { name: 'seed', value: seed, ...(isProbeOfSeed && { role: 'probe' }) },
       ...entriesOfSettings([{ name: 'case', value: summary.case }, ...configuration]),
       { name: 'faults', value: `${count(faults.length)} injected` },
       { name: 'kinds of fault', value: [...new Set(faults)].sort().join(', ') },
     ],
-    isSimulated: summary.hash !== '' || summary.lostTrace === true,
+    isSimulated,
     lengthUs: safety === undefined ? 0 : safety.untilUs - safety.fromUs,
     failures: groupFailures([summary]).map((occurrences) => {
       const own = occurrences.flatMap((one) => one.violations);

@@ -13,8 +13,8 @@ const LOAD = new Set(['case', ...flagsOf([...CASE_SETTINGS, 'preset', 'scaleDeno
 /** The probe's queries are few, but they are meant to exceed their quota. */
 const PROBE = new Set(flagsOf(['quotaProbe']));
 
-/** The version has its own entry, and the paths are those of one machine. */
-const NOT_LISTED = new Set(flagsOf(['profile', 'out', 'passwordFile', 'logFiles']));
+/** The version and the seed have their own entries, and the paths are those of one machine. */
+const NOT_LISTED = new Set(flagsOf(['profile', 'seed', 'out', 'passwordFile', 'logFiles']));
 
 export function entriesOfSettings(settings: readonly ReportedSetting[]): SetupEntry[] {
   return settings
