@@ -22,13 +22,16 @@ import {
 } from '../shared/workload-table.ts';
 import type { VerifyFrom } from './ledger-options.ts';
 
-/** The probe compares the results of queries on the other columns, so their types must stay. */
+/**
+ * MODIFY COLUMN rewrites `amount`, because the checker knows its value in every row. The probe
+ * compares only sums of that column, which have the same type before and after.
+ */
 export const LEDGER_TABLE: WorkloadTable = {
   name: 'ledger_accounts',
   key: ['account_id', 'posting_group_id'],
   indexed: ['posting_group_id', 'balance'],
   ownIndex: 'posting_group_id',
-  widened: ['transaction_id VARCHAR(32)', 'transaction_id CHAR(64)'],
+  widened: ['amount BIGINT', 'amount DECIMAL(30)'],
   strayOf: ({ posting_group_id: group = 0, ...row }) => ({
     ...row,
     posting_group_id: String(BigInt(group) ^ 1n),
