@@ -58,7 +58,7 @@ describe('a commit whose response is lost', () => {
     expect(check('contents').note).toBe('2 after a commit with an unknown outcome');
   });
 
-  test('must not leave a third state, which no script repeats', async () => {
+  test('must not leave a third state, and its script says that it does not repeat that', async () => {
     let table = '';
     let isDone = false;
     const { check } = await run(QUICK, (send, close) => async (sql) => {
@@ -72,7 +72,8 @@ describe('a commit whose response is lost', () => {
     const { cause, evidence } = check('contents');
     expect(cause).toMatch(/commit with an unknown outcome, got .* it did not recur/);
     expect(evidence).toMatchObject({ component: 'unknown', rows: { columns: { 0: 'id' } } });
-    expect(evidence?.script).toBeUndefined();
+    expect(evidence?.script?.[0]).toMatch(/^-- The mismatch did not recur/);
+    expect(evidence?.script).toContainEqual(expect.stringMatching(/^CREATE TABLE/));
   });
 });
 

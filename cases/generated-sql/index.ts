@@ -17,9 +17,11 @@
  * executor.
  */
 
+import { cached } from '../../base/cached.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
+import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import { OVERCOUNT, SCRIPT, type ScriptValue } from '../../checker/generated-sql/records.ts';
 import type { Case, CaseContext } from '../shared/case.ts';
 import { Choices } from '../shared/choices.ts';
@@ -68,11 +70,11 @@ const NOT_CHECKED_ON_MYSQL =
 export class GeneratedSqlCase implements Case {
   readonly name = 'generated-sql';
   readonly settings: readonly (readonly [string, string])[];
-  private server: ServerTraits | undefined = undefined;
   private clients: readonly SqlClient[] = [];
   private contenders: readonly Contender[] = [];
   private isOver = false;
-  private failure: FailedScript | undefined = undefined;
+  /** The first of each check, with the mode in which it failed and is therefore reduced. */
+  private readonly failures = new Map<SqlCheck, readonly [FailedScript, ServerTraits]>();
   private isFinishing = false;
 
   constructor(private readonly options: GeneratedSqlOptions) {
@@ -103,12 +105,11 @@ export class GeneratedSqlCase implements Case {
       limitsMemory: dialect === 'mysql' || quotaProbe === 'on',
     };
     client.close();
-    this.server = server;
     this.clients = Array.from({ length: concurrency }, (_, at) => this.sqlClient(ctx, server, at));
     this.contenders = concurrency > 1 ? this.makeContenders(ctx, server) : [];
     // The first operation creates the tables, so that the first faults already meet writes.
     await Promise.all(this.clients.map((each) => each.setUp(BOUND_US)));
-    for (let left = OPENING_PROBES; left > 0 && this.failure === undefined; left--) {
+    for (let left = OPENING_PROBES; left > 0 && this.failures.size === 0; left--) {
       await this.clients[0]?.probe(ctx.nowUs() + BOUND_US);
     }
   }
@@ -134,29 +135,28 @@ export class GeneratedSqlCase implements Case {
     await Promise.all([...this.clients.map(recover), ...this.contenders.map(readShared)]);
     const hasOvercount = this.clients.some((each) => each.hasOvercount);
     if (hasOvercount) ctx.log(`warning: the run met ${OVERCOUNT}`);
-    if (this.failure === undefined && !hasOvercount) return;
-    const client = this.client(ctx, this.processes - 1);
-    const invokedAtUs = ctx.nowUs();
-    const value = await this.script(client, invokedAtUs + BOUND_US);
-    if (value !== undefined) client.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs });
-    client.close();
+    // A simulated run can be repeated, and `shrink` isolates its further violations.
+    for (const [failure, server] of [...this.failures.values()].slice(
+      0,
+      ctx.isVirtual ? 1 : undefined,
+    ))
+      await this.recordScript(ctx, (...start) => reduced(failure, server, ...start));
+    if (this.failures.size === 0 && hasOvercount) await this.recordScript(ctx, scriptOfOvercount);
   }
 
   checker(): HistoryChecker {
     return new GeneratedSqlChecker();
   }
 
-  /** The script of the first mismatch or, without one, of the known defect. */
-  private async script(client: Client, untilUs: number): Promise<ScriptValue | undefined> {
-    const { failure, server } = this;
-    if (failure === undefined || server === undefined) {
-      const session = await client.open(untilUs);
-      return session && overcountScript(session).catch(ignoreFailure);
-    }
-    client.ctx.log('reducing the first mismatch to a short SQL script');
-    const reducer = new ScriptReducer(client, server, failure, untilUs);
-    await Promise.race([reducer.reduce(), client.ctx.sleepUs(BOUND_US)]);
-    return reducer.script;
+  private async recordScript(
+    ctx: CaseContext,
+    make: (client: Client, untilUs: number) => Promise<ScriptValue | undefined>,
+  ): Promise<void> {
+    const client = this.client(ctx, this.processes - 1);
+    const invokedAtUs = ctx.nowUs();
+    const value = await make(client, invokedAtUs + BOUND_US);
+    if (value !== undefined) client.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs });
+    client.close();
   }
 
   private sqlClient(ctx: CaseContext, shared: ServerTraits, number: number): SqlClient {
@@ -168,9 +168,7 @@ export class GeneratedSqlCase implements Case {
       choices: new Choices(ctx.rng(`${this.name}-client-${number}`)),
       schedule: this.schedule(ctx),
       found: (failure) => {
-        // The script is reduced in the mode in which it failed.
-        if (this.failure === undefined) this.server = server;
-        this.failure ??= failure;
+        cached(this.failures, failure.mismatch.check, () => [failure, server] as const);
         // The search for findings of the quota contract goes on, on new tables.
         const isRealTidb = server.dialect === 'tidb' && !ctx.isVirtual;
         this.isOver ||= !isRealTidb || failure.mismatch.check !== 'quota';
@@ -223,4 +221,24 @@ export class GeneratedSqlCase implements Case {
     const { thinkUs } = options;
     return new Client(ctx, { process, processes, node: process, spread: true, thinkUs });
   }
+}
+
+async function reduced(
+  failure: FailedScript,
+  server: ServerTraits,
+  client: Client,
+  untilUs: number,
+): Promise<ScriptValue> {
+  client.ctx.log('reducing a mismatch to a short SQL script');
+  const reducer = new ScriptReducer(client, server, failure, untilUs);
+  await Promise.race([reducer.reduce(), client.ctx.sleepUs(BOUND_US)]);
+  return reducer.script;
+}
+
+async function scriptOfOvercount(
+  client: Client,
+  untilUs: number,
+): Promise<ScriptValue | undefined> {
+  const session = await client.open(untilUs);
+  return session && overcountScript(session).catch(ignoreFailure);
 }

@@ -19,12 +19,17 @@ const MAX_REPLAYS = 250;
 /** Replays of a large table are slow, so the statements of all replays are limited, too. */
 const MAX_CHARACTERS = 2_000_000;
 
+const DID_NOT_RECUR =
+  '-- The mismatch did not recur with these statements alone: it may need a fault or another client.';
+
 interface Replay extends FailedScript {
   readonly statements: readonly string[];
 }
 
 export class ScriptReducer {
   private best: Replay | undefined = undefined;
+  /** The statements of the first repetition. */
+  private whole: readonly string[] | undefined = undefined;
   private replays = 0;
   private characters = 0;
 
@@ -37,9 +42,12 @@ export class ScriptReducer {
 
   /** The shortest script so far. */
   get script(): ScriptValue {
-    const { best, replays } = this;
-    const { check } = this.failure.mismatch;
-    return { check, replays, ...(best && { lines: scriptLines(best.statements, best.mismatch) }) };
+    const { best, whole, replays } = this;
+    const { mismatch } = this.failure;
+    const { check } = mismatch;
+    if (best) return { check, replays, lines: scriptLines(best.statements, best.mismatch) };
+    const unreduced = whole && [DID_NOT_RECUR, ...scriptLines(whole, mismatch)];
+    return { check, replays, ...(unreduced && { unreduced }) };
   }
 
   async reduce(): Promise<void> {
@@ -129,6 +137,7 @@ export class ScriptReducer {
       this.best = { steps, mismatch, statements: transcript.statements };
       return true;
     } finally {
+      this.whole ??= transcript.statements;
       this.characters += transcript.statements.join().length;
       // A new session has no open transaction, and none of a variant's settings.
       this.client.close();

@@ -27,7 +27,7 @@ import {
 interface Comparisons {
   readonly counts: Map<Counter, number>;
   readonly mismatches: { readonly op: Op; readonly mismatch: Mismatch }[];
-  script: ScriptValue | undefined;
+  readonly scripts: Map<SqlCheck, ScriptValue>;
 }
 
 interface Wording {
@@ -94,11 +94,10 @@ const SKIPS = [
 
 function checkOf(check: SqlCheck): Check<Comparisons> {
   const { notes } = WORDING[check];
-  return defineCheck(`generated-sql.${check}`, (collector, { counts, mismatches, script }) => {
+  return defineCheck(`generated-sql.${check}`, (collector, { counts, mismatches, scripts }) => {
     for (const { op, mismatch } of mismatches) {
       if (mismatch.check !== check) continue;
-      const own = script?.check === check ? script : undefined;
-      collector.add(op.completedAtUs, violationOf(op, mismatch, own));
+      collector.add(op.completedAtUs, violationOf(op, mismatch, scripts.get(check)));
     }
     const remarks = notes.flatMap(([counter, text]) =>
       counts.has(counter) ? `${counts.get(counter)} ${text}` : [],
@@ -117,6 +116,7 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
   const { check, sql, expected, observed, rows, code } = mismatch;
   const { violation, compared } = WORDING[check];
   const lines = script?.lines;
+  const saved = lines ?? script?.unreduced;
   const wrong = wrongUnderQuota(mismatch);
   const alarm = alarmViolation({ error: /^error (.*)/s.exec(observed)?.[1] ?? '' });
   const remark = script && !lines ? '; it did not recur when its statements were repeated' : '';
@@ -134,7 +134,7 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
       observed,
       statement: { sql },
       ...(rows && { rows: { ...rows, title: compared } }),
-      ...(lines && { script: lines }),
+      ...(saved && { script: saved }),
     },
   };
 }
@@ -142,13 +142,15 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
 export class GeneratedSqlChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
   private readonly met = new Set<string>();
-  private readonly seen: Comparisons = { counts: new Map(), mismatches: [], script: undefined };
+  private readonly seen: Comparisons = { counts: new Map(), mismatches: [], scripts: new Map() };
 
   observe(op: Op): void {
     const { seen } = this;
     if (op.f === LEDGER_F.progress) this.progress.push(op);
-    else if (op.f === SCRIPT) seen.script = op.value as ScriptValue;
-    else {
+    else if (op.f === SCRIPT) {
+      const script = op.value as ScriptValue;
+      seen.scripts.set(script.check, script);
+    } else {
       const { counts, met = [], mismatch } = op.value as SqlValue;
       for (const combination of met) this.met.add(combination);
       for (const [counter, n] of Object.entries(counts) as [Counter, number][]) {
@@ -160,8 +162,8 @@ export class GeneratedSqlChecker implements HistoryChecker {
 
   conclude(): readonly CheckResult[] {
     const { progress } = this;
-    const { mismatches, script } = this.seen;
-    const knownDefectScript = mismatches.length === 0 ? script?.lines : undefined;
+    const { mismatches, scripts } = this.seen;
+    const knownDefectScript = mismatches.length === 0 ? scripts.get('writes')?.lines : undefined;
     const results = runChecks(GENERATED_SQL_CHECKS, this.seen).map((result) => ({
       ...result,
       ...(result.name === 'generated-sql.results' && { combinations: [...this.met] }),

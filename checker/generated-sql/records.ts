@@ -74,13 +74,15 @@ export interface SqlValue {
   readonly mismatch?: Mismatch;
 }
 
-/** The operation that reduces the first mismatch of a run. */
+/** The operation that reduces the first mismatch of a check. */
 export const SCRIPT = 'script';
 
 export interface ScriptValue {
   readonly check: SqlCheck;
   /** Absent if the mismatch did not recur without faults. */
   readonly lines?: readonly string[];
+  /** Then the whole script instead, as far as it could be repeated. */
+  readonly unreduced?: readonly string[];
   /** Number of candidates that were run. */
   readonly replays: number;
 }

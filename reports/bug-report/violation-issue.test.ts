@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
 import { SAMPLE_READ_TS, SAMPLE_WRONG_READ } from '../../testing/samples/sample-wrong-read.ts';
 import type { ReportedCheck } from '../model/run-report.ts';
-import { violationIssue } from './violation-issue.ts';
+import { violationIssues } from './violation-issue.ts';
 
 const WRONG_READ: ReportedCheck = {
   name: 'history.timestamps',
@@ -15,8 +15,29 @@ const WRONG_READ: ReportedCheck = {
 
 test('a wrong read gets its bug report even if another violation leads the result', () => {
   const report = sampleReport({ verdict: 'invalid' });
-  expect(violationIssue(report)).toBeUndefined();
-  const issue = violationIssue({ ...report, checks: [...report.checks, WRONG_READ] });
+  expect(violationIssues(report)).toEqual([]);
+  const [issue] = violationIssues({ ...report, checks: [...report.checks, WRONG_READ] });
   expect(issue).toMatch(/^## A read missed a committed row/);
   expect(issue).toContain(SAMPLE_READ_TS);
+});
+
+test('a later mismatch on a real TiDB gets a bug report of its own, with its script', () => {
+  const sample = sampleReport({ verdict: 'invalid' });
+  const mismatch: ReportedCheck = {
+    ...WRONG_READ,
+    name: 'generated-sql.results',
+    cause: 'a result differs from the model',
+    evidence: {
+      kind: 'symptom',
+      component: 'sql',
+      expected: '1 row',
+      observed: '0 rows',
+      script: ['SELECT 7;'],
+    },
+  };
+  const simulated = { ...sample, checks: [WRONG_READ, mismatch] };
+  const servers = { versions: ['TiDB v8.5.3'], shortfalls: [] };
+  const real = { ...simulated, summary: { ...sample.summary, profile: 'TiDB v8.5.3', servers } };
+  expect(violationIssues(simulated)).toHaveLength(1);
+  expect(violationIssues(real)[1]).toMatch(/^## A result differs from the model.*SELECT 7;/s);
 });

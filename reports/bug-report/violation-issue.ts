@@ -1,4 +1,5 @@
 import { clockMs } from '../../base/virtual-time.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
@@ -7,28 +8,45 @@ import { faultsAround } from '../text/plan-outcome.ts';
 import { asSentence } from '../wording.ts';
 import { fenced } from './issue-text.ts';
 
-interface ReportedViolation extends Pick<Headline, 'sentence' | 'rule' | 'evidence'> {
+interface ReportedViolation extends Pick<Headline, 'sentence' | 'rule'> {
+  readonly evidence: Evidence;
   readonly faults: string | undefined;
 }
 
-/** The violation that leads the result, or else another one, if it has evidence from servers. */
-function violationToReport(report: RunReport): ReportedViolation | undefined {
-  const { headline, checks, rules, faults, firstViolation: first } = report;
-  if (headline?.evidence?.servers !== undefined)
-    return { ...headline, faults: first && faultsAround(faults, first.atUs, first.beganUs) };
-  const other = checks.find(({ verdict, evidence }) => verdict === 'invalid' && evidence?.servers);
-  if (other?.evidence === undefined) return undefined;
-  const { name, cause, evidence, atUs } = other;
-  const around = atUs === undefined ? undefined : faultsAround(faults, atUs);
-  return { sentence: cause, rule: rules[name] ?? name, evidence, faults: around };
+/** Those with statements that a real TiDB has received, the one that leads the result first. */
+function violationsToReport(report: RunReport): ReportedViolation[] {
+  const { headline, checks, rules, faults, summary, firstViolation: first } = report;
+  const isTidb = summary.servers !== undefined && summary.profile.includes('TiDB');
+  const isReportable = (evidence: Evidence | undefined): evidence is Evidence =>
+    evidence?.servers !== undefined || (isTidb && evidence?.script !== undefined);
+  const { evidence: ofHeadline } = headline ?? {};
+  const leading =
+    headline && isReportable(ofHeadline)
+      ? [
+          {
+            ...headline,
+            evidence: ofHeadline,
+            faults: first && faultsAround(faults, first.atUs, first.beganUs),
+          },
+        ]
+      : [];
+  const others = checks.flatMap(({ name, verdict, cause, evidence, atUs }) => {
+    if (verdict !== 'invalid' || !isReportable(evidence)) return [];
+    if (leading.some((one) => one.evidence.observed === evidence.observed)) return [];
+    const around = atUs === undefined ? undefined : faultsAround(faults, atUs);
+    return [{ sentence: cause, rule: rules[name] ?? name, evidence, faults: around }];
+  });
+  return [...leading, ...others];
 }
 
-/** `issue.md` of a run, in TiDB's template. Undefined without evidence from real servers. */
-export function violationIssue(report: RunReport): string | undefined {
+/** `issue.md` of a run and its further bug reports, in TiDB's template. */
+export function violationIssues(report: RunReport): string[] {
+  return violationsToReport(report).map((violation) => issueOf(violation, report));
+}
+
+function issueOf(violation: ReportedViolation, report: RunReport): string {
   const { summary, contract } = report;
-  const violation = violationToReport(report);
-  if (violation?.evidence?.servers === undefined) return undefined;
-  const { expected, observed, servers } = violation.evidence;
+  const { expected, observed, servers, script = [] } = violation.evidence;
   const versions = [contract?.origin.build, ...(summary.servers?.versions ?? [summary.profile])];
   const parts = [
     // GitHub would turn the number of an operation into a link to an issue.
@@ -37,14 +55,14 @@ export function violationIssue(report: RunReport): string | undefined {
     'This Wavetank command found it. It depends on timing, so it may take several runs:',
     fenced(report.replayCommand, 'sh'),
     violation.faults,
-    'The statements of the transactions, in the order in which they were sent:',
-    fenced(statementsOf(servers), 'sql'),
+    `The statements of the ${servers ? 'transactions' : 'client'}, in the order in which they were sent:`,
+    fenced(servers ? statementsOf(servers) : script.join('\n'), 'sql'),
     '### 2. What did you expect to see? (Required)',
     `${asSentence(violation.rule)}:`,
     fenced(expected),
     '### 3. What did you see instead (Required)',
     fenced(observed),
-    fenced(evidenceTables(servers).map(tableText).join('\n\n')),
+    servers && fenced(evidenceTables(servers).map(tableText).join('\n\n')),
     '### 4. What is your TiDB version? (Required)',
     fenced(versions.filter(Boolean).join('\n')),
   ];

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
-import { violationIssue } from '../../reports/bug-report/violation-issue.ts';
+import { violationIssues } from '../../reports/bug-report/violation-issue.ts';
 import { renderJunit } from '../../reports/ci/junit.ts';
 import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
@@ -22,12 +22,12 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   const { warnings: _earlier, ...summary } = given.summary;
   const report = { ...given, summary };
   folder.write(FILES.report, JSON.stringify(report));
-  const script = report.checks
-    .map((check) => check.evidence?.script ?? check.knownDefectScript)
-    .find(Boolean);
-  if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
-  const issue = violationIssue(report);
-  if (issue !== undefined) folder.write(FILES.issue, issue);
+  const scripts = report.checks.flatMap(
+    (check) => (check.evidence?.script ?? check.knownDefectScript)?.join('\n') ?? [],
+  );
+  if (scripts.length > 0) folder.write(FILES.script, `${scripts.join('\n\n')}\n`);
+  for (const [at, issue] of violationIssues(report).entries())
+    folder.write(at === 0 ? FILES.issue : FILES.issue.replace('.', `-${at + 1}.`), issue);
   if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
   if (report.contract && !report.contract.origin.isSimulated)
     writeExpectedFindings(folder.path, expectedNextOf(report));
