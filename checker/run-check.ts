@@ -69,6 +69,8 @@ export interface RunFacts {
   readonly faults: readonly FaultRecord[];
   /** Those that took effect, without fault points. */
   readonly effectiveFaults: readonly FaultRecord[];
+  /** The nemeses of a run on real servers, where a missing tool can keep one from acting. */
+  readonly nemeses?: readonly string[] | undefined;
   /** Absent if the clients wait by design. */
   readonly downtime: readonly Downtime[] | undefined;
   readonly breaches: readonly QuotaBreach[];

@@ -13,6 +13,8 @@ export type FaultCounters = {
   readonly withoutEffect?: number;
   /** Fault points that fired, each counted once in a run. */
   readonly pointsFired?: number;
+  /** On real servers: the faults and fault points of each nemesis that took effect. */
+  readonly byNemesis?: Readonly<Record<string, number>>;
   /** How long each kind of fault kept clients waiting. */
   readonly downtime?: DowntimeCounters;
 };
@@ -37,13 +39,14 @@ export const FAULTS: RunCheck<FaultCounters> = {
       reportFault(collector, failed);
       return { examined: due.length, skipped: faults.length - due.length };
     },
-    count: ({ faults, effectiveFaults, downtime }) => ({
+    count: ({ faults, effectiveFaults, downtime, nemeses = [] }) => ({
       effective: effectiveFaults.length,
       ...countOthers(faults),
+      ...(nemeses.length > 0 && { byNemesis: countByNemesis(nemeses, faults) }),
       ...(downtime && { downtime: countDowntime(downtime) }),
     }),
   }),
-  describe({ effective, withoutEffect = 0, pointsFired = 0, downtime = {} }) {
+  describe({ effective, withoutEffect = 0, pointsFired = 0, byNemesis = {}, downtime = {} }) {
     const [worst] = downtimeIn(downtime);
     const longest =
       worst &&
@@ -51,9 +54,11 @@ export const FAULTS: RunCheck<FaultCounters> = {
     const points = pointsFired > 0 && `${counted(pointsFired, 'fault point')} fired`;
     const idle = withoutEffect > 0 && `${counted(withoutEffect, 'planned fault')} had no effect`;
     const others = [idle, points].filter((part) => part !== false);
-    if (effective === 0) return { row: { lines: [others.join('; ') || 'none'] } };
+    const unused = Object.keys(byNemesis).filter((name) => byNemesis[name] === 0);
+    const didNothing = unused.length > 0 ? [`${unused.join(', ')} injected nothing`] : [];
+    if (effective === 0) return { row: { lines: [others.join('; ') || 'none', ...didNothing] } };
     const line = [`${count(effective)} injected`, longest].filter(Boolean).join('; ');
-    return { row: { lines: [line], details: others } };
+    return { row: { lines: [line, ...didNothing], details: others } };
   },
   figures: ({ downtime = {} }) =>
     Object.entries(downtime).map(([fault, { histogram }]) => ({
@@ -65,6 +70,16 @@ export const FAULTS: RunCheck<FaultCounters> = {
       samples: samplesIn(histogram, 10),
     })),
 };
+
+function countByNemesis(
+  nemeses: readonly string[],
+  faults: readonly FaultRecord[],
+): Record<string, number> {
+  const acted = faults.filter(({ tookEffect }) => tookEffect);
+  return Object.fromEntries(
+    nemeses.map((name) => [name, acted.filter(({ nemesis }) => nemesis === name).length]),
+  );
+}
 
 /** The faults that `effective` does not count. */
 export function countOthers(

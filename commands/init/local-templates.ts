@@ -5,6 +5,9 @@ import { AUDITED_SEED_LIMITS } from '../../runner/servers/target.ts';
 
 const TIDB_VERSION = 'v8.5.5';
 
+/** From v1.2 on, its module cannot be built without the rest of its repository. */
+const WATCHMAKER_VERSION = 'v1.0.3';
+
 /** The only version on the runner, so no command has to name it. */
 const INSTALL_STEPS = `      - uses: actions/cache/restore@v5
         id: servers
@@ -24,15 +27,33 @@ const INSTALL_STEPS = `      - uses: actions/cache/restore@v5
         with:
           path: ~/.tiup/components
           key: \${{ steps.servers.outputs.cache-primary-key }}
-      - name: install the tool for clock skew
-        run: sudo apt-get update && sudo apt-get install -y faketime
+      # Clock skew needs watchmaker, which Chaos Mesh publishes only in its Go module.
+      - uses: actions/cache/restore@v5
+        id: watchmaker
+        with:
+          path: ~/watchmaker
+          key: watchmaker-\${{ runner.os }}-\${{ runner.arch }}-${WATCHMAKER_VERSION}
+      - name: install watchmaker
+        if: steps.watchmaker.outputs.cache-hit != 'true'
+        run: |
+          module=$(go mod download -json github.com/chaos-mesh/chaos-mesh@${WATCHMAKER_VERSION} | jq -r .Dir)
+          go build -C "$module" -o ~/watchmaker/watchmaker ./cmd/watchmaker
+      - uses: actions/cache/save@v5
+        if: steps.watchmaker.outputs.cache-hit != 'true'
+        with:
+          path: ~/watchmaker
+          key: \${{ steps.watchmaker.outputs.cache-primary-key }}
+      - name: let watchmaker attach to the servers
+        run: |
+          sudo setcap cap_sys_ptrace+ep ~/watchmaker/watchmaker
+          echo ~/watchmaker >> "$GITHUB_PATH"
 `;
 
 /** The `--for` of the template's soaks: the short one, and the ledger's by default and at most. */
 const SOAK_MINUTES = { short: 10, ledger: 20, longestLedger: 180 };
-/** For a soak to check its faults on a first cluster, and to write its report. */
+/** For a soak to start, and to write its report. */
 const AROUND_SEEDS_MINUTES = 3;
-/** For the job's other steps, such as the download of the servers. */
+/** For the job's other steps, such as the installation of the servers and of watchmaker. */
 const OTHER_STEPS_MINUTES = 10;
 
 /** A seed may begin just before the soak's time is up. It still gets its workload and checks. */
@@ -68,7 +89,10 @@ type Edit = readonly [pattern: string | RegExp, replacement: string];
 
 export function localWorkflow(template: string): string {
   return edited(template, [
-    ['20 min of six-hour ledger runs', '20 min of the ledger, on real servers'],
+    [
+      '10 min of short runs, then 20 min of six-hour ledger runs',
+      '10 min of the memory search and other cases, then 20 min of the ledger, on real servers',
+    ],
     ...timeLimitEdits(),
     ['      NIGHT: ', `      TIDB_VERSION: ${TIDB_VERSION}\n$&`],
     ['      - run: npm ci\n', `$&${INSTALL_STEPS}`],

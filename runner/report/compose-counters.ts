@@ -4,6 +4,7 @@ import { downtimeOf } from '../../checker/recovery/downtime.ts';
 import { LONGEST_THINK_US } from '../../checker/recovery/periods.ts';
 import type { RunFacts } from '../../checker/run-check.ts';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
+import { findNemesis } from '../../nemesis/index.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { withVerdictCounts } from '../../reports/result-counters.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
@@ -30,6 +31,10 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
     ledger: hasLedger ? ledger : undefined,
     faults,
     effectiveFaults,
+    nemeses:
+      result.ofServers && options.plan === undefined
+        ? options.nemeses.filter(findNemesis)
+        : undefined,
     downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
     breaches,
     errors,

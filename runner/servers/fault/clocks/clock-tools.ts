@@ -20,17 +20,16 @@ const REREAD_MS = 2000;
 /** Prepares a server that is not running yet; or says why its clock cannot be shifted. */
 export async function clockSetterOf(server: ServerProcess): Promise<ClockSetter | string> {
   if (process.platform !== 'linux') return 'clocks can be skewed only on Linux';
-  if (server.setup.component !== 'tikv') return watchmaker(server);
-  const preloaded = await libfaketime(server);
-  if (typeof preloaded !== 'string') return preloaded;
   const attached = await watchmaker(server);
-  return typeof attached === 'string' ? preloaded : attached;
+  if (typeof attached !== 'string' || server.setup.component !== 'tikv') return attached;
+  // TiKV reads the clock through libc, so a build without jemalloc can do without watchmaker.
+  return (await libfaketime(server)) ?? attached;
 }
 
-async function libfaketime(server: ServerProcess): Promise<ClockSetter | string> {
+/** Undefined if the library is not installed, or if the server does not start with it. */
+async function libfaketime(server: ServerProcess): Promise<ClockSetter | undefined> {
   const library = findLibfaketime();
-  if (library === undefined)
-    return 'faketime is not on the PATH: install the package faketime or libfaketime';
+  if (library === undefined) return undefined;
   const { folder, kind, values, guard } = server.setup;
   const file = join(folder, 'clock-offset');
   replaceFile(file, '+0\n');
@@ -43,7 +42,7 @@ async function libfaketime(server: ServerProcess): Promise<ClockSetter | string>
     DONT_FAKE_MONOTONIC: '1',
     NO_FAKE_STAT: '1',
   };
-  // Some versions deadlock at the start of a program that uses jemalloc, as TiKV's releases do.
+  // It deadlocks at the start of a program that uses jemalloc, as TiKV's releases do.
   const trial = execa(fillIn(kind.command[0] ?? '', values), ['--version'], {
     env,
     cwd: folder,
@@ -53,9 +52,7 @@ async function libfaketime(server: ServerProcess): Promise<ClockSetter | string>
     timeout: COMMAND_MS,
     killSignal: 'SIGKILL',
   });
-  if ((await guard.watch(trial)).isTerminated) {
-    return "TiKV does not start under this libfaketime: put Chaos Mesh's watchmaker on the PATH";
-  }
+  if ((await guard.watch(trial)).isTerminated) return undefined;
   server.environment = env;
   return async (offsetUs) => {
     replaceFile(file, `${offsetUs < 0 ? '' : '+'}${(offsetUs / 1e6).toFixed(6)}\n`);
@@ -73,11 +70,11 @@ function findLibfaketime(): string | undefined {
     .find((path) => existsSync(path));
 }
 
-/** Go reads the clock without libc. watchmaker patches the vDSO of a running process instead. */
+/** watchmaker patches the vDSO of a running process, through which Go and libc read the clock. */
 async function watchmaker(server: ServerProcess): Promise<ClockSetter | string> {
   const program = findProgram('watchmaker');
   if (program === undefined)
-    return "Go ignores libfaketime: put Chaos Mesh's watchmaker on the PATH";
+    return "Chaos Mesh's watchmaker is not on the PATH: install it as in docs/3-reference/local-cluster.md";
   // Many systems let no process trace its sibling. `cat` ends with its input, and so with us.
   const sibling = execa('cat', { reject: false });
   const failure = await attach(program, sibling.pid, 0);
