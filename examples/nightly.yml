@@ -115,11 +115,12 @@ jobs:
           overview="$RUNNER_TEMP/overview.txt"
           touch "$overview" "$RUNNER_TEMP/soaks.md" "$RUNNER_TEMP/output.txt"
           # Without a soak of its own, this night would report the one before.
-          if [ -d "store/soak/short-$NIGHT" ] || [ -d "store/soak/ledger-$NIGHT" ]; then
+          began() { [ -s "store/soak/$1-$NIGHT/ledger.ndjson" ]; }
+          if began short || began ledger; then
             npx --no --loglevel=silent -- wavetank report --out store --no-open 2> "$overview" || true
           fi
-          # A soak that could not start has no folder, and its output says why.
-          if [ ! -d "store/soak/short-$NIGHT" ] || [ ! -d "store/soak/ledger-$NIGHT" ]; then
+          # A soak that could not start has no results, and its output says why.
+          if ! began short || ! began ledger; then
             echo 'A soak did not start.' >> "$overview"
             awk '/^(wavetank|Error|curl): / && !seen[$0]++' "$RUNNER_TEMP/output.txt" | tail -n 30 >> "$overview"
           fi

@@ -71,7 +71,7 @@ test("the reason of a failed start is in the night's issue", async () => {
     OVERVIEW,
   });
   expect(stdout).toMatch(
-    /^issue create .*no space left on device.*logs are in store\/failed-start-/s,
+    /^issue create .*no space left on device.*logs are in store\/\S*failed-start-/s,
   );
 });
 

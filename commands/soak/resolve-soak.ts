@@ -33,6 +33,7 @@ import {
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
+import { withSearchFirst } from '../../runner/soak/generate/rotation.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
 import { SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';
@@ -52,6 +53,7 @@ import {
 import {
   ANY_RUNS,
   LOCAL_RUNS,
+  LOCAL_SEARCHES,
   REAL_RUNS,
   REAL_SEARCHES,
   RUN_TIME_RANGE,
@@ -107,15 +109,22 @@ export async function resolveSoak(
       : await resumed(flags.resume, caseName, flags);
   const { folder } = place;
   const range = flags.seeds ?? folder.record.seeds;
-  const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
-  const { pins, runTime } = folder.record.plan.swarm;
+  const inOrder = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
+  const { plan } = folder.record;
+  const { pins, runTime, searchTime = runTime } = plan.swarm;
   const target = targetOf(pins);
+  const seeds = isLocalRotation(plan.case, target) ? withSearchFirst(inOrder) : inOrder;
   const { timeoutFactor, limits } = target.soak;
-  const neededMs = timeoutFactor * (runTime.toUs / 1000) + (limits?.checksMs ?? 0);
+  const longestUs = Math.max(runTime.toUs, searchTime.toUs);
+  const neededMs = timeoutFactor * (longestUs / 1000) + (limits?.checksMs ?? 0);
   const timeoutMs = limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, neededMs);
   // Seeds on real servers would interfere with each other.
   const jobs = workers ?? (target.isSimulated ? availableParallelism() : 1);
   return { ...place, seeds, range, jobs, queue, target, timeoutMs, forMs, maxUnknown };
+}
+
+function isLocalRotation(name: string, { place }: RunTarget): boolean {
+  return name === ALL_CASES && place.kind === 'local';
 }
 
 const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
@@ -215,8 +224,8 @@ async function planOf(
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
 
-  const range =
-    parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? defaultRunTime(named, target);
+  const chosenRange = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed;
+  const range = chosenRange ?? defaultRunTime(named, target);
   rejectLateDefects(options.bugs, range.toUs);
   if (application !== undefined && excludedNemeses.length > 0) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
@@ -225,6 +234,7 @@ async function planOf(
     pins,
     nemeses: eligibleNemeses(excludedNemeses, pins),
     runTime: range,
+    ...(!chosenRange && isLocalRotation(named, target) && { searchTime: LOCAL_SEARCHES }),
     ...(application && { application }),
     draws: GENERATOR_VERSION,
   };

@@ -4,9 +4,15 @@ import { availableParallelism } from 'node:os';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { canMix } from '../../nemesis/mix.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { assertHasQuota, releaseOf } from '../../runner/servers/connect/server-info.ts';
-import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
+import {
+  type RealTarget,
+  realTarget,
+  rejectImpossibleFaults,
+  withNodesOf,
+} from '../../runner/servers/real-target.ts';
 import type { Opening } from '../../runner/servers/start/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
@@ -32,7 +38,7 @@ interface SoakStart extends Pick<Opening, 'say' | 'out'> {
   readonly stored: SoakPlan | undefined;
 }
 
-/** Leaves out what the target cannot do. Real servers are opened once to find that out. */
+/** Leaves out what the target cannot do. Existing servers are opened once to find that out. */
 export async function restrictSwarm(swarm: Swarm, start: SoakStart): Promise<Swarm> {
   if (!targetOf(swarm.pins).isSimulated) return supportedByServers(swarm, start);
   const { name, stored } = start;
@@ -53,31 +59,54 @@ function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Setting
 /** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
 async function supportedByServers(
   { pins, nemeses, ...rest }: Swarm,
-  { options: pinned, flags, say, out }: SoakStart,
+  start: SoakStart,
 ): Promise<Swarm> {
-  const options = withStoresOfSeeds(pinned, pins);
+  const { flags } = start;
+  const options = withStoresOfSeeds(start.options, pins);
   const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
   if (simulated !== undefined) {
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
     throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
   }
-  const { openWorld } = await import('../../runner/servers/open-world.ts');
   const target = realTarget(options);
-  const { passwordFile } = options;
-  const { checksTable, searchesMemory } = capabilitiesOf(options.case);
-  if (searchesMemory) await confirmPressure(options, flags);
-  // Starting the servers can take a minute.
-  say(`checking which faults ${target.name} supports`);
+  if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
   const onServers = withNodesOf(target, options);
   assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
   const possible = possibleOn(onServers, nemeses);
+  const plan = decidePlan(
+    flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
+  );
+  const supported = { pins, nemeses: possible };
+  if (target.place.kind !== 'local')
+    return { ...supported, ...(await askServers(target, plan, { ...start, options })), ...rest };
+
+  // A local cluster takes a minute to start, and its files and binaries tell all that is needed.
+  rejectImpossibleFaults(target, plan);
+  const { excludedNemeses: notInMix } = options;
+  return {
+    ...supported,
+    product: 'TiDB',
+    ...(target.tidbVersion && { version: target.tidbVersion }),
+    cores: availableParallelism(),
+    ...(canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
+    ...rest,
+  };
+}
+
+/** Throws a `UsageError` if they cannot carry out a sample of the soak's faults. */
+async function askServers(
+  target: RealTarget,
+  plan: FaultPlan,
+  { options, say, out }: SoakStart,
+): Promise<Pick<Swarm, 'product' | 'version'>> {
+  const { openWorld } = await import('../../runner/servers/open-world.ts');
+  const { checksTable, searchesMemory } = capabilitiesOf(options.case);
+  say(`checking which faults ${target.name} supports`);
+  // The first seed drops the table that this leaves behind.
   const world = await openWorld({
-    // The first seed drops the table that this leaves behind.
     target,
-    passwordFile,
-    plan: decidePlan(
-      flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
-    ),
+    passwordFile: options.passwordFile,
+    plan,
     isSample: true,
     out,
     checksTable,
@@ -87,15 +116,5 @@ async function supportedByServers(
   });
   await world.stop();
   const version = releaseOf(world.version);
-  const { excludedNemeses: notInMix } = options;
-  const isLocal = target.place.kind === 'local';
-  return {
-    pins,
-    nemeses: possible,
-    product: world.version.product,
-    ...(version && { version }),
-    ...(isLocal && { cores: availableParallelism() }),
-    ...(isLocal && canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
-    ...rest,
-  };
+  return { product: world.version.product, ...(version && { version }) };
 }

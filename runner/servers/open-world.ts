@@ -10,9 +10,9 @@ import { passwordFor } from './connect/password.ts';
 import { assertAdminCheck } from './connect/privileges.ts';
 import { freeConnections, readServerVersion, type ServerVersion } from './connect/server-info.ts';
 import { DEFAULT_DATABASE, TestDatabase } from './connect/test-database.ts';
-import { cannotInject, enforce } from './fault/diagnosis.ts';
+import { enforce } from './fault/diagnosis.ts';
 import { RealWorld } from './observe/real-world.ts';
-import type { RealTarget } from './real-target.ts';
+import { type RealTarget, rejectImpossibleFaults } from './real-target.ts';
 import { connectToAll, nameOf } from './start/addressed-servers.ts';
 import { undoLeftovers } from './start/existing/undo-journal.ts';
 import type { Opening, Servers } from './start/servers.ts';
@@ -49,10 +49,7 @@ export interface WorldRequest extends Opening {
 export async function openWorld(request: WorldRequest): Promise<RealWorld> {
   const { target, isSample = false, isUnattended = false, say } = request;
   const { faults = [] } = request.plan ?? {};
-  for (const fault of faults) {
-    const problem = target.problemWith?.(fault);
-    if (problem !== undefined) enforce([cannotInject(fault, problem)], say);
-  }
+  rejectImpossibleFaults(target, { faults });
   const owner = target.nodes?.nodes.find(({ kind }) => kind === 'tidb')?.name ?? 'tidb-0';
   const plan = { faults: faults.flatMap((fault) => onServers(fault, owner)) };
   const undone = await undoLeftovers(say);

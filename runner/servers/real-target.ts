@@ -1,11 +1,13 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { needsSchemaClient, onServers } from '../../nemesis/schema-changes.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import type { ClusterAddress } from '../settings/address.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { type RunTarget, targetOf } from '../settings/target.ts';
 import { FILES } from '../store/run-folder.ts';
+import { cannotInject, enforce } from './fault/diagnosis.ts';
 import { withOffers } from './fault/offered-faults.ts';
 import { processProblem } from './fault/processes/process-problem.ts';
 import { type ClusterFile, readClusterFile, topologyOf } from './process/cluster-file.ts';
@@ -25,6 +27,8 @@ import type { Opening, ServerOptions, Servers } from './start/servers.ts';
 export interface RealTarget extends RunTarget {
   /** The servers file that Wavetank has generated for it. */
   readonly fileText?: string;
+  /** As the binary of a local cluster reports it. */
+  readonly tidbVersion?: string | undefined;
   /** Absent unless they are known without a request. */
   readonly nodes?: Topology;
   discoverNodes?(): Promise<Topology>;
@@ -63,6 +67,14 @@ export function withNodesOf({ nodes, problemWith }: RealTarget, options: RunOpti
   return nodes && problemWith ? { ...options, topology: withOffers(nodes, problemWith) } : options;
 }
 
+/** Throws a `UsageError` for the faults that are known to be impossible without asking a server. */
+export function rejectImpossibleFaults({ problemWith }: RealTarget, { faults }: FaultPlan): void {
+  for (const fault of faults) {
+    const problem = problemWith?.(fault);
+    if (problem !== undefined) enforce([cannotInject(fault, problem)], () => {});
+  }
+}
+
 type ProblemWith = NonNullable<RealTarget['problemWith']>;
 
 /** Any TiDB takes schema changes, and its first node stands for the DDL owner. */
@@ -98,12 +110,13 @@ function started(target: RunTarget, file: ClusterFile): RealTarget {
 
 function local(target: RunTarget, options: ServerOptions): RealTarget {
   rejectWindows();
-  const { fileText, notices, nodes, startAdvice } = localCluster(options);
+  const { fileText, notices, nodes, startAdvice, tidbVersion } = localCluster(options);
   const file = readClusterFile(FILES.servers, fileText);
   const servers = started(target, file);
   return {
     ...servers,
     fileText,
+    tidbVersion,
     nodes,
     open(opening) {
       for (const notice of notices) opening.say(notice);

@@ -58,7 +58,8 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
   if (!capabilitiesOf(chosen).searchesMemory)
     return onTarget(seed, chosen, generate(seed, swarm, chosen), swarm);
   // The case varies its settings itself, and a fault would hide what it looks for.
-  const { runTimeUs = 0 } = generateSettings(seed, swarm);
+  const runTime = swarm.searchTime ?? swarm.runTime;
+  const { runTimeUs = 0 } = generateSettings(seed, { ...swarm, runTime });
   return onTarget(seed, chosen, { ...pins, runTimeUs }, swarm);
 }
 

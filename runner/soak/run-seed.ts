@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import { growthLines } from '../../reports/growth-lines.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
@@ -51,6 +52,8 @@ export interface SeedRequest {
   readonly out: string;
   /** Whether to also save a run that passes. */
   readonly keepPassing: boolean;
+  /** Whether no seed has begun yet. If this one cannot, it throws the `UsageError` of its run. */
+  readonly isFirst?: boolean;
 }
 
 /** Runs seeds, in local worker processes or on other machines. */
@@ -89,6 +92,8 @@ export async function runSeed(
   const discardsValid = !keepPassing && !plan.checkDeterminism;
   const end = upgraded(await runInWorker(pool, options, out, limits, { discardsValid }));
   if (end.kind === 'stopped') return undefined;
+  if (request.isFirst && end.kind === 'crashed' && end.refusal !== undefined)
+    throw new UsageError(end.refusal);
   if (end.kind !== 'verdict') keepStderr(out, end.stderr);
   const summary = end.kind === 'verdict' ? end.summary : undefined;
   const first = findingOfRun(end);

@@ -26,6 +26,9 @@ export const LOCAL_RUNS: RunTimeRange = { ...REAL_RUNS, fromUs: 240 * SECOND_US 
 /** The case `memory` takes minutes to reach the rounds in which it reconfigures a real server. */
 export const REAL_SEARCHES: RunTimeRange = { fromUs: 300 * SECOND_US, toUs: 600 * SECOND_US };
 
+/** Among other cases. With the start of its cluster, a search ends within ten minutes. */
+export const LOCAL_SEARCHES: RunTimeRange = { fromUs: 420 * SECOND_US, toUs: 480 * SECOND_US };
+
 /** `30s..5m`, or one duration. */
 export const RUN_TIME_RANGE: Scalar<RunTimeRange> = {
   expected: 'a duration such as 5m, or a range such as 30s..5m, of at least 1s',

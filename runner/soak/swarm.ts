@@ -65,6 +65,8 @@ export interface Swarm {
   /** The nemeses that it then leaves out. */
   readonly notInMix?: readonly string[];
   readonly runTime: RunTimeRange;
+  /** That of the case `memory` on real servers, if it differs. */
+  readonly searchTime?: RunTimeRange;
   /** Product of the servers in `pins.target`. */
   readonly product?: ServerVersion['product'];
   /** Their TiDB version, if they report one. */
@@ -80,7 +82,7 @@ export interface Swarm {
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 8;
+export const GENERATOR_VERSION = 9;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [

@@ -27,7 +27,7 @@ export type ToWorker = { readonly task: WorkerTask } | FinishReason | 'stop' | '
 export type FinishReason = Extract<EarlyEndReason, 'wall-time' | 'interrupt'>;
 
 /** Messages from a worker: progress during a task, and its result. */
-export type FromWorker = TaskProgress | Answered | Unwritable | Stopped;
+export type FromWorker = TaskProgress | Answered | Unwritable | Refused | Stopped;
 
 export interface TaskProgress {
   /** Completed fraction of the safety phase, 0 to 1. */
@@ -52,6 +52,13 @@ export interface Unwritable {
   readonly kind: 'unwritable';
   readonly path: string;
   readonly why: string;
+}
+
+/** The run could not begin, for example because its servers did not start. */
+export interface Refused {
+  readonly kind: 'refused';
+  /** What is wrong, and what to do. */
+  readonly message: string;
 }
 
 /** An interrupt has ended the task without a result, for example while its servers started. */

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { UsageError } from '../../base/usage-error.ts';
 import { Interrupted } from '../phases/interrupted.ts';
 import { optimiseLate } from '../run/compiler.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
@@ -68,6 +69,7 @@ async function perform(task: WorkerTask, requests: Requests): Promise<FromWorker
     return { answer, residentBytes: process.memoryUsage.rss() };
   } catch (error) {
     if (error instanceof Interrupted) return { kind: 'stopped' };
+    if (error instanceof UsageError) return { kind: 'refused', message: error.message };
     if (!(error instanceof StoreError)) throw error;
     return { kind: 'unwritable', path: error.path, why: error.why };
   }

@@ -56,6 +56,8 @@ export type TaskEnd =
       readonly kind: 'killed' | 'hung' | 'crashed';
       readonly cause: string;
       readonly stderr: string;
+      /** The whole message, if the run could not begin. */
+      readonly refusal?: string;
     }
   | Stopped;
 
@@ -119,7 +121,8 @@ export class WorkerProcess {
     const answer = new Promise<TaskEnd>((resolve) => {
       this.answered = (message) => {
         if ('reached' in message) return reached?.(message.reached, message.run);
-        if ('kind' in message) return resolve(message);
+        if ('kind' in message)
+          return resolve(message.kind === 'refused' ? refusedWith(message.message) : message);
         this.residentBytes = message.residentBytes;
         resolve({ kind: 'answered', answer: message.answer, late });
       };
@@ -181,4 +184,9 @@ export class WorkerProcess {
   private crashed(cause: string): TaskEnd {
     return { kind: 'crashed', cause, stderr: this.stderr };
   }
+}
+
+function refusedWith(refusal: string): TaskEnd {
+  const [cause = ''] = refusal.split('\n');
+  return { kind: 'crashed', cause, stderr: refusal, refusal };
 }

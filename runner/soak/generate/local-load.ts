@@ -1,4 +1,5 @@
-/** The clients of a local seed, and the rows that they share. */
+/** The clients of a local seed, the rows that they share, and their quota probe. */
+import { cancelsWithoutPanic } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf, kindNamed } from '../../../cases/index.ts';
 import type { Settings } from '../../settings/settings.ts';
@@ -23,7 +24,14 @@ const MAX_THINK_US = SECOND_US / 10;
 export function withLocalLoad(seed: string, name: string, base: Settings, swarm: Swarm): Generated {
   const { pins, cores = 2 } = swarm;
   const { keyCount = 0, accounts = 0, thinkUs = 0 } = base;
-  const paced = { ...base, thinkUs: Math.min(MAX_THINK_US, thinkUs) };
+  // Real seeds are few, so each of them must breach a quota, unless that is a known panic.
+  const probes =
+    kindNamed(name)?.takes.includes('quotaProbe') && cancelsWithoutPanic(swarm.version);
+  const paced: Generated = {
+    ...base,
+    thinkUs: Math.min(MAX_THINK_US, thinkUs),
+    ...(probes && { quotaProbe: 'on' }),
+  };
   if (BigInt(seed) % CONTENDED.oneIn === 0n) return { ...paced, concurrency: CONTENDED.clients };
 
   const runsDdl = capabilitiesOf(name).ownsRegions || requestsSchemaChanges(base, swarm);

@@ -1,16 +1,42 @@
 import { expect, test } from 'vitest';
-import { rotationOf } from './rotation.ts';
+import { CASES } from '../../../cases/index.ts';
+import { ALL_CASES } from '../all-cases.ts';
+import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
+import { LOCAL_RUNS } from '../swarm-run-time.ts';
+import { withLocalLoad } from './local-load.ts';
+import { caseOfSeed, withSearchFirst } from './rotation.ts';
 
-test('a new case joins the rotation after the listed turns, which keep their seeds', () => {
-  expect(rotationOf(['a', 'b', 'a'], ['new', 'a', 'b'])).toEqual(['a', 'b', 'a', 'new', 'a']);
+const LOCAL = { target: 'local' };
+
+function seedsFrom(first: number, length: number): string[] {
+  return Array.from({ length }, (_, at) => String(first + at));
+}
+
+test(`a local soak of ${ALL_CASES} cases begins with the search, from any four seeds`, () => {
+  for (const first of seedsFrom(7_000_000, 30)) {
+    const seeds = seedsFrom(Number(first), 4);
+    const ordered = withSearchFirst(seeds);
+    expect(caseOfSeed(ordered[0] as string, LOCAL)).toBe('memory');
+    expect(ordered.toSorted()).toEqual(seeds);
+  }
 });
 
-test('with any number of cases, a shard gets each of them in one rotation', () => {
-  for (let count = 17; count <= 40; count++) {
-    const rotation = rotationOf([], [...Array(count).keys()]);
-    for (let shards = 1; shards <= 16; shards++) {
-      const own = rotation.map((_, turn) => rotation[(turn * shards) % rotation.length]);
-      expect(new Set(own).size, `${count} cases, ${shards} shards`).toBe(count);
-    }
-  }
+test('a local soak still runs every case', () => {
+  const cases = seedsFrom(1, 23).map((seed) => caseOfSeed(seed, LOCAL));
+  expect(new Set(cases)).toEqual(new Set(Object.keys(CASES)));
+});
+
+test.each([
+  ['v8.5.5', 'on'],
+  ['v7.5.0', undefined],
+])('on TiDB %s, the quota probe of every other local seed is %s', (version, quotaProbe) => {
+  const swarm: Swarm = {
+    pins: LOCAL,
+    nemeses: [],
+    runTime: LOCAL_RUNS,
+    version,
+    draws: GENERATOR_VERSION,
+  };
+  for (const name of Object.keys(CASES).filter((each) => each !== 'memory'))
+    expect(withLocalLoad('1', name, {}, swarm).quotaProbe, name).toBe(quotaProbe);
 });

@@ -19,12 +19,15 @@ const TURNS: readonly CaseName[] = [
 ];
 
 /**
- * A local cluster completes about 12 seeds an hour, so the first few must differ most: inserts,
- * contended updates, single statements, isolation, memory control and constraints.
+ * A local cluster completes about 10 seeds an hour, so the first few must differ most: inserts,
+ * contended updates, single statements, isolation and constraints. Memory control is the subject
+ * of a soak, so any four consecutive seeds include the search.
  */
 // biome-ignore format: a word list is easier to scan in rows
 const LOCAL_TURNS: readonly CaseName[] = [
-  'pbank', 'ledger', 'bank', 'register', 'list-append', 'memory', 'ledger', 'generated-sql',
+  'pbank', 'memory', 'ledger', 'generated-sql', 'bank', 'memory', 'list-append', 'register',
+  'ledger', 'memory', 'bank2', 'rw-register', 'generated-sql', 'memory', 'long-fork', 'ledger',
+  'monotonic', 'memory', 'sequential', 'list-append', 'bank', 'memory', 'ledger',
 ];
 
 const NAMES = Object.keys(CASES) as CaseName[];
@@ -45,6 +48,12 @@ export function caseOfSeed(seed: string, pins: Settings): CaseName {
   // The case `memory` always exceeds quotas. On other servers it needs TiDB and the user's consent.
   const maySearch = isSimulated && mayBreachOn(simulatedProfile(pins.profile), pins);
   return turnOf(seed, maySearch ? ROTATION : WITHOUT_SEARCH);
+}
+
+/** The seeds in the order in which a local soak of all cases runs them: a search comes first. */
+export function withSearchFirst(seeds: readonly string[]): readonly string[] {
+  const at = seeds.findIndex((seed) => capabilitiesOf(turnOf(seed, LOCAL_ROTATION)).searchesMemory);
+  return at > 0 ? [seeds[at] as string, ...seeds.toSpliced(at, 1)] : seeds;
 }
 
 function turnOf(seed: string, rotation: readonly CaseName[]): CaseName {

@@ -14,6 +14,7 @@ interface StoredSwarm {
   readonly version?: string;
   readonly cores?: number;
   readonly runTime: { readonly fromUs: number; readonly toUs: number };
+  readonly searchTime?: unknown;
   readonly draws?: number;
 }
 
@@ -35,7 +36,7 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
   plan: Plan,
   { swarm: stored }: Plan,
 ): Plan {
-  const sized = withStoredCores(plan.swarm, stored);
+  const sized = withStoredSearchTime(withStoredCores(plan.swarm, stored), stored);
   const current = withStoredServers(withStoredSupport(sized, stored), stored);
   const { draws } = stored;
   // Release 0.4.0 used no `mix` if a nemesis was excluded.
@@ -51,6 +52,12 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
 function withStoredCores(swarm: StoredSwarm, { cores }: StoredSwarm): StoredSwarm {
   const { cores: _, ...unsized } = swarm;
   return cores === undefined ? unsized : { ...swarm, cores };
+}
+
+/** Up to 0.7.0, a search among other cases was as long as they. */
+function withStoredSearchTime(swarm: StoredSwarm, { draws = 1 }: StoredSwarm): StoredSwarm {
+  const { searchTime: _, ...earlier } = swarm;
+  return draws < 9 ? earlier : swarm;
 }
 
 /** Real servers supported fewer nemeses in earlier releases. */

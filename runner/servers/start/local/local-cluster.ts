@@ -25,6 +25,7 @@ const PLACEHOLDERS = { tidb: PLACEHOLDER, storage: { pd: PLACEHOLDER, tikv: PLAC
 
 export interface LocalCluster {
   readonly fileText: string;
+  readonly tidbVersion: string | undefined;
   /** In the order of the simulation, so that a seed aims at the same nodes. */
   readonly nodes: Topology;
   /** The lines that say what is being started. */
@@ -53,6 +54,7 @@ export function localCluster(options: ServerOptions): LocalCluster {
       ];
   return {
     fileText: localFileText(binaries, settings),
+    tidbVersion: tidb.version,
     notices,
     startAdvice: versionMismatch(binaries),
     nodes: topologyOf(storage ? settings : { tidb: 1, tikv: 0, pd: 0 }),
