@@ -24,8 +24,9 @@
  * 32 KB, and profiles the heap for each read, write, ANALYZE and long parameter. Other rounds
  * profile only the queries that multiply their rows.
  *
- * On a real server, random statements share the time with `rotation.ts`, which takes each variant
- * of the joins, aggregations and sorts in turn.
+ * On a real server, `operator-turns.ts` selects random statements so that each operator soon has
+ * one. They share the time with `rotation.ts`, which takes each variant of the joins, aggregations
+ * and sorts in turn.
  *
  * On the simulation, a table has up to 12 regions, so that an operator gets its input in several
  * chunks. A statement that has spilled runs again with a storage that is at least one byte too

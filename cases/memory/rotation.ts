@@ -11,8 +11,11 @@ const SPILLING = [...AGGREGATIONS_AND_SORTS, ...SPILLING_JOINS];
 
 export const VARIANT_COUNT = SPILLING.length + OTHER_JOINS.length;
 
-/** Its time for each second of random statements: until every variant has run, and afterwards. */
-const TIME_RATIO = { first: 2, later: 0.25 };
+/**
+ * Its time for each second of other statements: until they have met every operator, then until
+ * every variant has run, and afterwards.
+ */
+const TIME_RATIO = { atFirst: 0.5, untilComplete: 2, later: 0.25 };
 
 /**
  * Takes the variants of the operators in turn, those that spill first. Random statements would need
@@ -26,8 +29,9 @@ export class Rotation {
   constructor(private readonly choices: Choices) {}
 
   /** Accounts for the time of a statement. */
-  spend(tookUs: number, isOwn: boolean): void {
-    const ratio = TIME_RATIO[this.turns < VARIANT_COUNT ? 'first' : 'later'];
+  spend(tookUs: number, isOwn: boolean, hasMetOperators = true): void {
+    const afterOperators = this.turns < VARIANT_COUNT ? 'untilComplete' : 'later';
+    const ratio = TIME_RATIO[hasMetOperators ? afterOperators : 'atFirst'];
     this.creditUs += isOwn ? -tookUs : ratio * tookUs;
   }
 

@@ -61,6 +61,7 @@ function hasWideRows(round: number): boolean {
 const ON_REAL_SERVER: SearchProfile = {
   isSmall: false,
   isBasic: false,
+  analyzes: true,
   statementsPerRound: 30,
   roundUs: 90 * SECOND_US,
   // On a slow cluster, filling them takes half as long as a round.

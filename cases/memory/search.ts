@@ -29,6 +29,7 @@ import {
 import { isMultiplied } from './generate/joins.ts';
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
+import { OperatorTurns } from './operator-turns.ts';
 import { PressureSteps } from './pressure.ts';
 import { Rotation } from './rotation.ts';
 import type { SearchProfile } from './search-profile.ts';
@@ -59,6 +60,8 @@ export class MemorySearch extends CaseClient {
   private readonly runner: ScenarioRunner;
   private readonly steering: Steering;
   private readonly rotation: Rotation;
+  /** Absent on the simulation, whose many seeds meet every operator. */
+  private readonly turns: OperatorTurns | undefined;
   private readonly attributor: Attributor;
   private damage = new Damage();
   private offers: ServerOffers | undefined = undefined;
@@ -83,6 +86,8 @@ export class MemorySearch extends CaseClient {
       this.report(record, this.ctx.nowUs()),
     );
     this.rotation = new Rotation(this.choices);
+    this.turns =
+      this.ctx.isVirtual || profile.isBasic ? undefined : new OperatorTurns(this.choices);
     this.steering = new Steering(new Choices(this.ctx.rng('memory-steering')));
   }
 
@@ -167,7 +172,6 @@ export class MemorySearch extends CaseClient {
     const { ctx, runner, choices } = this;
     const invokedAtUs = ctx.nowUs();
 
-    const candidates: ExplainedScenario[] = [];
     let scenario: Scenario | undefined;
     try {
       this.round ??= await this.newRound();
@@ -183,14 +187,15 @@ export class MemorySearch extends CaseClient {
       const generator = { choices, tables: input, hasFullSql, lacksSavepoints, isSmall, isBasic };
       if (!isBasic) scenario = this.rotation.next(generator, this.offers.variables, server);
       if (scenario !== undefined) return await this.searchVariant(scenario, isOver);
-      while (candidates.length < this.profile.effortIn(this.roundNumber).candidates) {
-        scenario = generateScenario(generator, this.offers.variables, server);
-        candidates.push(await runner.explain(scenario));
-      }
-      const reference = await runner.reference(
-        this.steering.chooseStatement(candidates),
-        STATEMENT_LIMIT_US / 2,
+      const { variables } = this.offers;
+      const chosen = await this.chooseStatement(
+        () => generateScenario(generator, variables, server),
+        (candidate) => {
+          scenario = candidate;
+          return runner.explain(candidate);
+        },
       );
+      const reference = await runner.reference(chosen, STATEMENT_LIMIT_US / 2);
       this.report(reference.record, invokedAtUs);
       if (reference.observed.result === undefined) return false;
       const { sql } = reference.scenario;
@@ -208,9 +213,25 @@ export class MemorySearch extends CaseClient {
       return false;
     } finally {
       const isVariant = scenario?.referenceSql !== undefined;
-      this.rotation.spend(Math.min(ctx.nowUs() - invokedAtUs, STATEMENT_LIMIT_US), isVariant);
+      const tookUs = Math.min(ctx.nowUs() - invokedAtUs, STATEMENT_LIMIT_US);
+      this.rotation.spend(tookUs, isVariant, this.turns?.hasMetAll !== false);
       if (!isVariant) this.statements++;
     }
+  }
+
+  /** Once each operator has had a turn, every other statement is chosen for its novelty again. */
+  private async chooseStatement(
+    generate: () => Scenario,
+    explain: (scenario: Scenario) => Promise<ExplainedScenario>,
+  ): Promise<ExplainedScenario> {
+    const { turns } = this;
+    const hasTurn = turns !== undefined && (!turns.hasMetAll || this.statements % 2 === 0);
+    const inTurn = hasTurn && (await turns.next(generate, explain));
+    if (inTurn) return inTurn;
+    const candidates: ExplainedScenario[] = [];
+    while (candidates.length < this.profile.effortIn(this.roundNumber).candidates)
+      candidates.push(await explain(generate()));
+    return this.steering.chooseStatement(candidates);
   }
 
   /** Compares a query with an equivalent one, and then with itself under falling quotas. */
@@ -277,8 +298,10 @@ export class MemorySearch extends CaseClient {
     if (profile.isBasic || isOver()) return;
     const withoutStorage = this.server.resizesStorage ? steps.withoutEnoughStorage() : undefined;
     if (withoutStorage !== undefined) await this.execute(reference, withoutStorage);
-    if (profile.analyzes && reference.plan !== '' && choices.oneIn(4))
-      await this.analyze(reference, steps.forSpill());
+    if (reference.plan === '') return;
+    if (profile.analyzes && choices.oneIn(4)) await this.analyze(reference, steps.forSpill());
+    // Only its plan shows an operator whose memory the quota does not see.
+    else if (!ctx.isVirtual) await this.analyze(reference, reference.scenario);
   }
 
   /** EXPLAIN ANALYZE wraps every operator, and reads its trackers after it has been closed. */

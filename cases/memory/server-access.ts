@@ -1,4 +1,4 @@
-import type { Aftermath, ExecutionRecord } from '../../checker/contract/execution.ts';
+import type { Accounting, Aftermath, ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Protocol, SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
 import type { SupervisedSession } from '../shared/pressure/connection.ts';
 import type { ResultDigest } from '../shared/pressure/result-digest.ts';
@@ -34,6 +34,13 @@ export interface ServerAccess {
    * Brings the server to `tidb_server_memory_limit`, and resolves to the function that undoes it.
    */
   tightenMemoryLimit?(needBytes: number): Promise<() => Promise<void>>;
+  /**
+   * Notes the state of a new session, and resolves to the function that compares it with that once
+   * it has no transaction. Absent on the simulation, which audits every statement itself.
+   */
+  auditSession?(session: PressureSession): Promise<() => Promise<Accounting | undefined>>;
+  /** What an execution has left in the trackers of the whole server. Its connection is closed. */
+  auditServer?(seen: ExecutionRecord): Promise<Accounting | undefined>;
   /** The new evidence since the last call. The statement's connection has been closed. */
   aftermath(connection: string, seen: ExecutionRecord): Promise<Aftermath>;
 }

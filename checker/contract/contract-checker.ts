@@ -6,6 +6,7 @@ import { say } from '../../rules/message.ts';
 import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
+import { usesLimitedStorage } from './accounting.ts';
 import {
   type ExecutionRecord,
   hasResult,
@@ -56,6 +57,8 @@ const EXAMINES = {
   'quota.no-panic': isBreaching,
   'quota.clean-cancel': ({ session, error }) => session !== undefined && error !== undefined,
   'quota.no-leak': isBreaching,
+  'quota.audit': ({ accounting = {} }) => Object.keys(accounting).length > 0,
+  'quota.tmp-storage': usesLimitedStorage,
 } as const satisfies Record<string, (record: ExecutionRecord) => boolean>;
 
 type ContractCheck = keyof typeof EXAMINES;
@@ -85,7 +88,12 @@ export function isPartlyDecided(record: ExecutionRecord): boolean {
   return Object.values(SKIPS).some((skips) => skips(record));
 }
 
-export const CONTRACT_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
+const ALL_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
+
+/** The simulation has checks of its own with these names, so only real servers decide them here. */
+const OF_ACCOUNTING: readonly ContractCheck[] = ['quota.audit', 'quota.tmp-storage'];
+
+export const CONTRACT_CHECKS = ALL_CHECKS.filter((check) => !OF_ACCOUNTING.includes(check));
 
 /** How well a run could see the exits of its servers. */
 export interface Uptime {
@@ -131,7 +139,7 @@ export class ContractChecker {
    *
    * @param checks those that count it as a case
    */
-  add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractViolation[] {
+  add(record: ExecutionRecord, atUs: number, checks = ALL_CHECKS): ContractViolation[] {
     return this.guard.run(() => this.judgeExecution(record, atUs, checks)) ?? [];
   }
 
@@ -202,9 +210,11 @@ export class ContractChecker {
       return isVisible ? (this.examined.get(check) ?? 0) : 0;
     };
     // Their other sub-rules need the trackers of the simulated cluster.
-    return CONTRACT_CHECKS.map((check) => runCheck(defineCheck(check, decide), check)).map(
-      ({ rules: _, ...result }) => result,
-    );
+    const isShown = (check: ContractCheck): boolean =>
+      CONTRACT_CHECKS.includes(check) || this.examined.has(check);
+    return ALL_CHECKS.filter(isShown)
+      .map((check) => runCheck(defineCheck(check, decide), check))
+      .map(({ rules: _, ...result }) => result);
   }
 
   /** A crash is a violation even if no data is lost. */

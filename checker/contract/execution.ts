@@ -115,6 +115,20 @@ export interface LiveMemory {
   readonly stack: string;
 }
 
+/** What the trackers of a real TiDB show of an execution. Each figure is absent if it was not read. */
+export interface Accounting {
+  /** The change of its session's tracked memory, from before it until after its end. */
+  readonly keptMemoryBytes?: number;
+  /** The same for its session's temporary storage. */
+  readonly keptDiskBytes?: number;
+  /** The same for the temporary storage of the whole server, once its connection has closed. */
+  readonly keptServerDiskBytes?: number;
+  /** How a small statement ended afterwards, under the quota that it had fitted before. */
+  readonly smallStatement?: 'completed' | 'cancelled';
+  /** Of EXPLAIN ANALYZE: the operators that have held rows, and show no memory. */
+  readonly untrackedOperators?: readonly string[];
+}
+
 /** What further experiments have shown about the cause of a wrong result. */
 export interface Attribution {
   /** The operators at which the result went wrong. */
@@ -172,6 +186,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
   /** Only on the simulation: the time since its last allocation minus the stores' queue time. */
   readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;
+  /** Absent on the simulation, whose nodes audit their trackers themselves. */
+  readonly accounting?: Accounting;
   readonly seconds?: number;
   /** The statement as it was sent, by which a report finds its memory, requests and log lines. */
   readonly sent?: InvolvedStatement;
@@ -191,6 +207,14 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly errorCaveat?: string;
   /** Why a correct server could have let it grow far beyond its quota. */
   readonly peakCaveat?: string;
+}
+
+/** The record with further figures of the server's trackers, if there are any. */
+export function withAccounting(
+  record: ExecutionRecord,
+  figures: Accounting | undefined,
+): ExecutionRecord {
+  return figures ? { ...record, accounting: { ...record.accounting, ...figures } } : record;
 }
 
 /** The record of evidence that belongs to no known statement. */

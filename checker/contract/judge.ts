@@ -10,7 +10,8 @@
  * A crash or an alarm of any real server is a record too, so every failure takes this one path.
  * Those on the left only observe. A record leaves out what its observer could not see, and the
  * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
- * groups the violations. The rules that need a node's memory trackers are in `checker/quota/`.
+ * groups the violations. The rules that need a node's memory trackers are in `checker/quota/`,
+ * and those of them that a real TiDB shows in `accounting.ts`.
  *
  * A record carries its *scenario*, the steps that repeat it on an empty database. A bug report
  * prints those steps (`reports/bug-report/repro-steps.ts`), and `runner/servers/repeat/` executes
@@ -22,6 +23,7 @@ import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
 import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
+import { accountingViolations } from './accounting.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
@@ -69,7 +71,7 @@ export function judge(
   const ofLiveServer = (): (ContractViolation | undefined)[] => [
     lostSession(record, isLossExplained),
     hang(record) ?? stall(record),
-    ...(isLeakExplained ? [] : leaks(record)),
+    ...(isLeakExplained ? [] : [...leaks(record), ...accountingViolations(record)]),
     unenforcedQuota(record),
     untrackedMemory(record),
     causes.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,

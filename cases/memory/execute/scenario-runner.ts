@@ -1,6 +1,11 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
-import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/execution.ts';
+import {
+  type Accounting,
+  type ExecutionRecord,
+  endingByUsage,
+  withAccounting,
+} from '../../../checker/contract/execution.ts';
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
@@ -11,6 +16,7 @@ import { areEqual } from '../../shared/pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES } from '../../shared/pressure/session-quota.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES } from './ample-quota.ts';
+import { withPlanAudit } from './plan-audit.ts';
 import { ScenarioTables } from './scenario-tables.ts';
 import { type Observed, runTrial, type TrialLimits } from './trial.ts';
 
@@ -35,6 +41,13 @@ export interface ExplainedScenario {
 export interface ExecutedScenario {
   readonly record: ExecutionRecord;
   readonly observed: Observed;
+}
+
+export interface SessionOutcome<T> {
+  readonly connection: string;
+  readonly observed: T;
+  /** Of the whole session. */
+  readonly accounting: Accounting | undefined;
 }
 
 /** An execution without pressure. It has failed if `observed` has no result. */
@@ -135,7 +148,8 @@ export class ScenarioRunner {
       pressure ?? { quotaBytes: AMPLE_QUOTA_BYTES },
       { limitUs: limitUnderPressureUs(observed.tookUs), measuresHeap: false, needBytes, onRows },
     );
-    return { record: pressure ? record : { ...record, result: 'reference' }, plan };
+    const audited = withPlanAudit(record, plan);
+    return { record: pressure ? audited : { ...audited, result: 'reference' }, plan };
   }
 
   /**
@@ -146,16 +160,40 @@ export class ScenarioRunner {
   async inSession<T>(
     send: (session: PressureSession) => Promise<T>,
     orElse: (record: ExecutionRecord) => T,
-  ): Promise<{ connection: string; observed: T }> {
+  ): Promise<SessionOutcome<T>> {
+    const { server, nowUs } = this.around;
+    const fromUs = nowUs();
     let connection = '';
-    const fromUs = this.around.nowUs();
+    let accounting: Accounting | undefined;
+    const audited = async (session: PressureSession): Promise<T> => {
+      const endAudit = await server.auditSession?.(session);
+      const outcome = await send(session).catch(async (error: unknown) => {
+        // Its transaction may still be open, so nothing is compared.
+        session.close();
+        await endAudit?.();
+        throw error;
+      });
+      accounting = await endAudit?.();
+      return outcome;
+    };
     const observed = await this.tables
       .withSession((session) => {
         connection = session.observed.id;
-        return send(session);
+        return server.auditSession ? audited(session) : send(session);
       })
       .catch((error: unknown) => orElse(this.interrupted(error, fromUs)));
-    return { connection, observed };
+    return { connection, observed, accounting };
+  }
+
+  /** The record with the evidence from outside its session, which has been closed. */
+  async withAftermath(
+    seen: ExecutionRecord,
+    { connection, accounting }: SessionOutcome<unknown>,
+  ): Promise<ExecutionRecord> {
+    const { server } = this.around;
+    const aftermath = await server.aftermath(connection, seen);
+    const record = withAccounting({ ...seen, ...aftermath }, accounting);
+    return server.auditServer ? withAccounting(record, await server.auditServer(record)) : record;
   }
 
   /** Decides how an execution ended, and keeps what it has left from counting against the next. */
@@ -187,25 +225,22 @@ export class ScenarioRunner {
     const scenario = { ...asked, quotaBytes: appliedQuotaBytes(asked) };
     await tables.prepare(scenario);
     const limitUs = Math.max(limits.limitUs, around.server.leastLimitUs ?? 0);
-    const { connection, observed } = await this.observe(scenario, { ...limits, limitUs });
+    const outcome = await this.observe(scenario, { ...limits, limitUs });
+    const { observed } = outcome;
     const { needBytes } = limits;
     const seen = { ...observed.record, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
     const record: ExecutionRecord = {
-      ...seen,
+      ...(await this.withAftermath(seen, outcome)),
       scenario,
       plan,
       operators,
       ...(needBytes && { needBytes }),
       ...(observed.result && { rows: observed.result.rows }),
-      ...(await around.server.aftermath(connection, seen)),
     };
     return { observed, record: this.conclude(scenario, record) };
   }
 
-  private observe(
-    scenario: Scenario,
-    limits: TrialLimits,
-  ): Promise<{ connection: string; observed: Observed }> {
+  private observe(scenario: Scenario, limits: TrialLimits): Promise<SessionOutcome<Observed>> {
     const { around, tables } = this;
     const { sql, past, contents } = scenario;
     const named = {

@@ -10,7 +10,13 @@ import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 export interface StatementFigures
   extends Pick<
     ExecutionRecord,
-    'memoryBytes' | 'diskBytes' | 'liveMemory' | 'idleSeconds' | 'hasWriteBuffer' | 'sent'
+    | 'memoryBytes'
+    | 'diskBytes'
+    | 'liveMemory'
+    | 'idleSeconds'
+    | 'hasWriteBuffer'
+    | 'sent'
+    | 'accounting'
   > {
   readonly enforcement: Enforcement;
   /** The quota that was in effect; 0 if there was none. */

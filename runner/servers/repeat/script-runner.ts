@@ -2,9 +2,11 @@
  * Executes the steps of a bug report (`reports/bug-report/repro-steps.ts`) as they are printed,
  * each time in a new session. Only the tables differ: they are marked as Wavetank's.
  */
+
 import { SECOND_US } from '../../../base/time-units.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from '../../../cases/memory/execute/ample-quota.ts';
 import { busySessions } from '../../../cases/memory/execute/busy-sessions.ts';
+import { withPlanAudit } from '../../../cases/memory/execute/plan-audit.ts';
 import {
   limitUnderPressureUs,
   ScenarioRunner,
@@ -35,6 +37,7 @@ import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { asReference } from '../../../checker/contract/scenario-sql.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
+import type { QueryResult } from '../../../cluster/shared/session.ts';
 import {
   isWrite,
   type Repro,
@@ -157,13 +160,13 @@ export class ScriptRunner {
     if (pass.isWhole) await tables.drop();
     await tables.prepare(pass.isWhole ? { ...scenario, setup: [] } : scenario);
     const responses: Responses = { contents: [] };
-    const { connection, observed } = await this.scenarios.inSession(
+    const outcome = await this.scenarios.inSession(
       (session) => this.sendSteps(session, pass, responses),
       (interrupted) => interrupted,
     );
     await liftAnalyzeQuota(server, scenario);
-    const named = { ...observed, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
-    const record = { ...named, ...(await server.aftermath(connection, named)) };
+    const named = { ...outcome.observed, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
+    const record = await this.scenarios.withAftermath(named, outcome);
     return { ...responses, record: this.scenarios.conclude(scenario, record) };
   }
 
@@ -220,20 +223,28 @@ export class ScriptRunner {
   ): Promise<PressureOutcome<ResultDigest>> {
     const { scenario, kind } = repro;
     const { event, eventAt = 1 } = scenario;
+    let analyzed: QueryResult | undefined;
+    const analyze = async (): Promise<ResultDigest> => {
+      analyzed = await session.execute(sql);
+      return digestOf(analyzed);
+    };
     const outcome = await executeUnderPressure(session, {
       sql,
       ...(scenario.protocol && { protocol: scenario.protocol }),
       limitUs,
       mayFailWith,
       measuresHeap: kind === 'excess memory',
-      send: () => resultOf(session, repro, sql, event === 'slow reader' ? eventAt : 0),
+      send: sql.startsWith('EXPLAIN ANALYZE ')
+        ? analyze
+        : () => resultOf(session, repro, sql, event === 'slow reader' ? eventAt : 0),
       ...(event !== undefined && event !== 'time limit' && { event, eventAt }),
       ...(event === 'server limit' && {
         alongside: () => busySessions(this.server, { ...scenario, sql }, needBytes),
       }),
     });
     const isTimedOut = event === 'time limit' && outcome.tookUs >= eventAt * 1000;
-    return isTimedOut ? { ...outcome, record: { event, ...outcome.record } } : outcome;
+    const record = withPlanAudit(outcome.record, analyzed);
+    return { ...outcome, record: isTimedOut ? { event, ...record } : record };
   }
 }
 

@@ -1,11 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Aftermath, ExecutionRecord } from '../../../../checker/contract/execution.ts';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
+import type {
+  Accounting,
+  Aftermath,
+  ExecutionRecord,
+} from '../../../../checker/contract/execution.ts';
 import type { SecondEvent, ServerSettings } from '../../../../checker/contract/scenario.ts';
 import { pinnedSettings } from '../../../phases/pinned-settings.ts';
 import type { RunOptions } from '../../../settings/options.ts';
 import { inSession, rowsOrNone } from '../../connect/server-queries.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
 import type { OwnServer } from '../../start/servers.ts';
+import { serverDiskBytes } from '../evidence/tracked-usage.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 
@@ -31,6 +37,8 @@ const EXIT_MS = 200;
 export class OwnAccess extends RealAccess {
   override readonly events: readonly SecondEvent[];
   private globals: readonly string[] = [];
+  /** What earlier executions have left in the server's disk tracker. */
+  private keptDiskBytes = 0;
 
   /** @param reopen gives the monitor the files of the new process */
   constructor(
@@ -58,6 +66,7 @@ export class OwnAccess extends RealAccess {
     // With TiKV, the variables of the previous round have survived the restart.
     const stale = isEmptied ? [] : this.globals.map((one) => one.replace(/=.*/, '= DEFAULT'));
     this.globals = globals;
+    this.keptDiskBytes = 0;
     await this.setGlobals(...stale, ...defaults, ...globals);
     await this.reopen();
     return isEmptied;
@@ -92,6 +101,17 @@ export class OwnAccess extends RealAccess {
         await sleep(RECOVERY.pauseMs);
       }
     });
+  }
+
+  /** No other client uses the server. A statement that hangs has a right to its files. */
+  async auditServer({ ending }: ExecutionRecord): Promise<Accounting | undefined> {
+    const before = this.keptDiskBytes;
+    const reading = inSession(this.node.connect(), (session) => serverDiskBytes(session, before));
+    const now = await reading.catch(ignoreFailure);
+    this.keptDiskBytes = now ?? before;
+    return now === undefined || ending === 'hung'
+      ? undefined
+      : { keptServerDiskBytes: now - before };
   }
 
   override async aftermath(connection: string, record: ExecutionRecord): Promise<Aftermath> {

@@ -6,6 +6,7 @@ import type { SqlNode } from '../../connect/sql-node.ts';
 import { openObserved } from './contract-listener.ts';
 import type { Claimant } from './log-claims.ts';
 import type { NodeObserver } from './node-observer.ts';
+import { auditSession } from './session-audit.ts';
 
 /** The second events that affect no other session. */
 export const SESSION_EVENTS: readonly SecondEvent[] = [
@@ -18,6 +19,7 @@ export const SESSION_EVENTS: readonly SecondEvent[] = [
 /** A TiDB node for a search that changes only sessions. */
 export class RealAccess implements ServerAccess {
   readonly events: readonly SecondEvent[] = SESSION_EVENTS;
+  readonly auditSession = auditSession;
   /** Beside other clients: the search's execution, from its first session to its aftermath. */
   private running: Claimant | undefined = undefined;
 

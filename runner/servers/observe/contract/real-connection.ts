@@ -13,6 +13,7 @@ import { isAnalyze, preparedForm } from '../../../../checker/contract/scenario-s
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
 import { watchUsage } from '../evidence/statement-usage.ts';
+import { watchSession } from '../evidence/tracked-usage.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { readEnforcement } from './server-enforcement.ts';
 import type { SessionSteps } from './session-steps.ts';
@@ -32,7 +33,7 @@ export interface ConnectionParts {
   readonly isOurs: string;
 }
 
-/** A connection to a real TiDB. Its figures come from the statement summary. */
+/** A connection to a real TiDB. Its figures come from the statement summary and PROCESSLIST. */
 export class RealConnection implements ObservedConnection {
   readonly id: string;
   /** Whether the executor is running a statement on it. */
@@ -111,6 +112,8 @@ export class RealConnection implements ObservedConnection {
     // The summary knows a prepared statement by its placeholders.
     const text = protocol === 'text' ? sql : preparedForm(sql).text;
     const readUsage = reader && (await watchUsage(reader, text).catch(ignoreFailure));
+    // A transaction keeps its writes and locks until its end.
+    const readKept = reader && !hasWriteBuffer && (await watchSession(reader, this.id));
     await applyLimits().catch((error: unknown) => {
       reader?.close();
       throw error;
@@ -124,11 +127,13 @@ export class RealConnection implements ObservedConnection {
     return async () => {
       this.isMeasuring = false;
       const liveMemory = await endProfile?.();
+      const accounting = (readKept && (await readKept())) || {};
       const usage = await readUsage?.();
       observer.hasSpilled ||= (usage?.diskBytes ?? 0) > 0;
       return {
         quotaBytes,
         enforcement,
+        accounting,
         ...usage,
         ...(hasWriteBuffer && { hasWriteBuffer }),
         ...(liveMemory && { liveMemory }),
