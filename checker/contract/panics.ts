@@ -16,6 +16,8 @@ export const UNTYPED_CANCELLATION = 'untyped cancellation';
 /** The last recover site of a connection, which closes it. Source: TiDB `server/conn.go`. */
 const CONNECTION_LOOP = 'connection running loop panic';
 
+const CANCELLED_PREPARE = 'executor.PrepareExec.Next';
+
 /** The code that cancels a statement by panicking. */
 const CANCELLING_FRAME = /^util\/memory\.|PanicOnExceed\)\.Action$/;
 
@@ -34,7 +36,12 @@ export function panicViolation({
   }
   if (message === CONNECTION_LOOP) {
     const observed = `the session panicked, and the server closed its connection${quoted}`;
-    return { ...facts, kind: 'session panic', observed };
+    const violation = { ...facts, kind: 'session panic', observed } as const;
+    // Any step of the planner may be the one that exceeds the quota.
+    const isOfPrepare = isIntendedPanic(value) && stack.includes('(*PrepareExec).Next');
+    return isOfPrepare
+      ? { ...violation, symptom: CANCELLED_PREPARE, former: { symptom } }
+      : violation;
   }
   // Some recover sites log only the stack.
   const isCancellation =

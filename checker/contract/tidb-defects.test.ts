@@ -111,6 +111,11 @@ const CURSOR_PANIC = {
   value: 'Out Of Quota For Local Temporary Space!',
   stack: stackOf('util/chunk.(*DataInDiskByRows).Add'),
 };
+const PREPARE_PANIC = {
+  message: 'connection running loop panic',
+  value: '[executor:8175]Your query has been cancelled due to exceeding the allowed memory limit',
+  stack: stackOf('planner/core.(*PlanBuilder).buildUpdate', 'executor.(*PrepareExec).Next'),
+};
 
 test.each<[string, Seen, Seen]>([
   ['the leak of TopN needs a cancellation', leakIn('TopN'), { ending: 'completed' }],
@@ -163,6 +168,20 @@ test.each<[string, Seen, Seen]>([
       ...closedTwiceBy('executor/join.(*NestedLoopApplyExec).fetchAllInners'),
     },
     closedTwiceBy('executor.(*recordSet).Finish'),
+  ],
+  [
+    'the panic of PREPARE, in any step of the planner, needs the binary protocol',
+    { panics: [PREPARE_PANIC], scenario: { ...STEPS, protocol: 'prepared' } },
+    { scenario: STEPS },
+  ],
+  [
+    'the hang of a pipelined window needs a limit in its subquery',
+    {
+      ending: 'hung',
+      blocked: [stackOf('executor.(*PipelinedWindowExec).Next')],
+      plan: 'Apply\nLimit\nWindow',
+    },
+    { plan: 'Apply\nWindow' },
   ],
   [
     'the panic of a backfill needs partitions',

@@ -148,6 +148,14 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /executor:(?:8175|1317)/ },
   },
   {
+    signatures: ['session panic: executor.PrepareExec.Next'],
+    description:
+      'A statement that exceeds its quota while it is prepared by the binary protocol, such as an UPDATE with a join after other writes, loses its connection (v8.5.3).',
+    isNotSearched: true,
+    since: 'v7.6.0',
+    needs: { observed: /executor:8175/, protocol: 'prepared' },
+  },
+  {
     signatures: ['session panic: executor.recordSet.NewChunk'],
     description:
       'KILL QUERY closes a result set before its first chunk, and the session then dereferences nil (v8.5.3).',
@@ -262,6 +270,14 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     script: 'window-in-subquery-hangs.sql',
     isNotSearched: true,
     needs: { plan: /Apply[\s\S]*Shuffle/ },
+  },
+  {
+    signatures: ['hang: executor.PipelinedWindowExec.Next'],
+    description:
+      'A window in a correlated subquery loops forever if LIMIT has ended its previous evaluation early, under any quota (v8.5.3).',
+    script: 'window-below-limit-hangs.sql',
+    isNotSearched: true,
+    needs: { plan: /Apply[\s\S]*Limit[\s\S]*Window/ },
   },
   {
     signatures: ['worker panic: aggregate.StreamAggExec.Close'],

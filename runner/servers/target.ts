@@ -75,7 +75,7 @@ export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> 
   product: 'real servers',
   notChecked:
     'Server internals: real servers have no trace, and their Raft, PD and transaction invariants ' +
-    'and memory trackers are not checked.',
+    'are not checked. Their memory trackers are checked only as far as SQL shows them.',
 
   soak: {
     // The workload alone takes all of the run time.

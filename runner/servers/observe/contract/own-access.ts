@@ -11,7 +11,7 @@ import type { RunOptions } from '../../../settings/options.ts';
 import { inSession, rowsOrNone } from '../../connect/server-queries.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
 import type { OwnServer } from '../../start/servers.ts';
-import { serverDiskBytes } from '../evidence/tracked-usage.ts';
+import { ServerDiskUsage } from '../evidence/tracked-usage.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 
@@ -37,8 +37,7 @@ const EXIT_MS = 200;
 export class OwnAccess extends RealAccess {
   override readonly events: readonly SecondEvent[];
   private globals: readonly string[] = [];
-  /** What earlier executions have left in the server's disk tracker. */
-  private keptDiskBytes = 0;
+  private diskUsage = new ServerDiskUsage();
 
   /** @param reopen gives the monitor the files of the new process */
   constructor(
@@ -66,7 +65,7 @@ export class OwnAccess extends RealAccess {
     // With TiKV, the variables of the previous round have survived the restart.
     const stale = isEmptied ? [] : this.globals.map((one) => one.replace(/=.*/, '= DEFAULT'));
     this.globals = globals;
-    this.keptDiskBytes = 0;
+    this.diskUsage = new ServerDiskUsage();
     await this.setGlobals(...stale, ...defaults, ...globals);
     await this.reopen();
     return isEmptied;
@@ -105,13 +104,9 @@ export class OwnAccess extends RealAccess {
 
   /** No other client uses the server. A statement that hangs has a right to its files. */
   async auditServer({ ending }: ExecutionRecord): Promise<Accounting | undefined> {
-    const before = this.keptDiskBytes;
-    const reading = inSession(this.node.connect(), (session) => serverDiskBytes(session, before));
-    const now = await reading.catch(ignoreFailure);
-    this.keptDiskBytes = now ?? before;
-    return now === undefined || ending === 'hung'
-      ? undefined
-      : { keptServerDiskBytes: now - before };
+    const reading = inSession(this.node.connect(), (session) => this.diskUsage.kept(session));
+    const bytes = await reading.catch(ignoreFailure);
+    return bytes === undefined || ending === 'hung' ? undefined : { keptServerDiskBytes: bytes };
   }
 
   override async aftermath(connection: string, record: ExecutionRecord): Promise<Aftermath> {

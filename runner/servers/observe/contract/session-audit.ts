@@ -7,6 +7,7 @@ import { NO_QUOTA, setQuota } from '../../../../cases/shared/pressure/session-qu
 import { SMALL_STATEMENT } from '../../../../checker/contract/accounting.ts';
 import { codeOf } from '../../../../checker/contract/errors.ts';
 import type { Accounting } from '../../../../checker/contract/execution.ts';
+import { succeeds } from '../../connect/server-queries.ts';
 import { watchSession } from '../evidence/tracked-usage.ts';
 
 /** Resolves to the function that ends the audit. */
@@ -17,6 +18,11 @@ export async function auditSession(
   const reader = await session.observed.openControl();
   const readKept = reader && (await watchSession(reader, session.observed.id));
   return async () => {
+    // TiDB counts the write buffer of a transaction until the next one begins.
+    const isReset = await succeeds(
+      session.execute('BEGIN').then(() => session.execute('ROLLBACK')),
+    );
+    if (!isReset) return void reader?.close();
     const smallStatement = hasFitted ? await smallStatementIn(session) : undefined;
     const kept = await readKept?.();
     reader?.close();

@@ -28,6 +28,10 @@ test('a tracker that stays below zero is read as negative, although its column i
   });
 });
 
+test('the release of an earlier write buffer is no violation', async () => {
+  expect(await keptWith([[65_536, 0]], [[0, 0]])).toEqual({ keptMemoryBytes: 0, keptDiskBytes: 0 });
+});
+
 test('a connection that is busy or closed is not compared', async () => {
   expect(await keptWith([[0, 0]], [])).toBeUndefined();
 });

@@ -8,6 +8,9 @@ import type { Session } from '../../../../cluster/shared/session.ts';
 /** Workers may release their bytes after the response, so a difference counts only if it stays. */
 const SETTLING_PAUSES_MS = [10, 40, 200, 750];
 
+/** A connection is listed as idle only some time after it has sent its response. */
+const IDLE_DELAY_MS = 20;
+
 type Figures = readonly number[];
 
 /** The columns are unsigned, so a tracker below zero shows as a huge number. */
@@ -21,16 +24,24 @@ async function figuresOf(session: Session, sql: string): Promise<Figures | undef
   return result?.rows[0]?.map(signed);
 }
 
-/** The changes since `before`, once they have vanished or have outlasted all pauses. */
-async function lastingChanges(
+/**
+ * What a tracker has kept. It may also fall, because TiDB counts the write buffer of a transaction
+ * until the next one begins. So a fall counts only below zero.
+ */
+function keptOf(now: number, before: number): number {
+  return now < 0 ? Math.min(0, now - Math.min(0, before)) : Math.max(0, now - before);
+}
+
+/** What has been kept since `before`, once that has vanished or has outlasted all pauses. */
+async function keptSince(
   before: Figures,
   read: () => Promise<Figures | undefined>,
 ): Promise<Figures | undefined> {
   const pausesMs = [...SETTLING_PAUSES_MS];
   for (;;) {
-    const changes = (await read())?.map((now, at) => now - (before[at] ?? 0));
+    const kept = (await read())?.map((now, at) => keptOf(now, before[at] ?? 0));
     const pauseMs = pausesMs.shift();
-    if (pauseMs === undefined || !changes?.some((change) => change !== 0)) return changes;
+    if (pauseMs === undefined || !kept?.some((bytes) => bytes !== 0)) return kept;
     await sleep(pauseMs);
   }
 }
@@ -46,23 +57,32 @@ export async function watchSession(
   connection: string,
 ): Promise<() => Promise<Accounting | undefined>> {
   const sql = `SELECT mem, disk FROM information_schema.processlist WHERE id = ${connection} AND info IS NULL`;
-  const read = (): Promise<Figures | undefined> => figuresOf(reader, sql);
+  const readOnce = (): Promise<Figures | undefined> => figuresOf(reader, sql);
+  const read = async (): Promise<Figures | undefined> =>
+    (await readOnce()) ?? sleep(IDLE_DELAY_MS).then(readOnce);
   const before = await read();
   return async () => {
-    const changes = before && (await lastingChanges(before, read));
-    const [keptMemoryBytes = 0, keptDiskBytes = 0] = changes ?? [];
-    return changes && { keptMemoryBytes, keptDiskBytes };
+    const kept = before && (await keptSince(before, read));
+    const [keptMemoryBytes = 0, keptDiskBytes = 0] = kept ?? [];
+    return kept && { keptMemoryBytes, keptDiskBytes };
   };
 }
 
 const SERVER_DISK_USAGE = 'SELECT disk_usage FROM information_schema.memory_usage';
 
-/** The bytes that count against `tmp-storage-quota`, once they are back at `expectedBytes` or stay. */
-export async function serverDiskBytes(
-  reader: Session,
-  expectedBytes: number,
-): Promise<number | undefined> {
-  const read = (): Promise<Figures | undefined> => figuresOf(reader, SERVER_DISK_USAGE);
-  const [change] = (await lastingChanges([expectedBytes], read)) ?? [];
-  return change === undefined ? undefined : expectedBytes + change;
+/** Follows the bytes that count against `tmp-storage-quota` while no statement runs. */
+export class ServerDiskUsage {
+  private bytes = 0;
+
+  /** What the server has kept since the last call; undefined if it does not tell. */
+  async kept(reader: Session): Promise<number | undefined> {
+    const before = this.bytes;
+    const [kept] =
+      (await keptSince([before], async () => {
+        const figures = await figuresOf(reader, SERVER_DISK_USAGE);
+        this.bytes = figures?.[0] ?? before;
+        return figures;
+      })) ?? [];
+    return kept;
+  }
 }
