@@ -12,7 +12,7 @@
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
 import { GENERATED_SQL_DEFAULTS, GeneratedSqlCase } from './generated-sql/index.ts';
-import { LedgerCase } from './ledger/ledger.ts';
+import { LedgerCase } from './ledger/ledger-case.ts';
 import {
   LEDGER_DEFAULTS,
   LEDGER_PRESETS,

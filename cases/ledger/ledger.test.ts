@@ -18,7 +18,7 @@ import {
 } from '../index.ts';
 import { Deadline } from '../shared/client/deadline.ts';
 import { resultDigest } from './compare-results.ts';
-import { LedgerCase } from './ledger.ts';
+import { LedgerCase } from './ledger-case.ts';
 import { VERIFY } from './ledger-sql.ts';
 import { READ_QUERIES, sampleKind, WHOLE_TABLE } from './memory-mix.ts';
 

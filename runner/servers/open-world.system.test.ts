@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { LEDGER_PRESETS } from '../../cases/index.ts';
-import { LedgerCase } from '../../cases/ledger/ledger.ts';
+import { LedgerCase } from '../../cases/ledger/ledger-case.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { startExistingMariaDb } from '../../testing/servers/existing-mariadb.ts';

@@ -1,6 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
-import { LedgerCase } from '../../cases/ledger/ledger.ts';
+import { LedgerCase } from '../../cases/ledger/ledger-case.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { unjudgedSource } from '../../cases/shared/statements/recorded-session.ts';
 import { createCluster } from '../../cluster/cluster.ts';

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import { LEDGER_PRESETS } from '../../../../cases/index.ts';
-import { LedgerCase } from '../../../../cases/ledger/ledger.ts';
+import { LedgerCase } from '../../../../cases/ledger/ledger-case.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { RunSummary } from '../../../../reports/model/run-summary.ts';
 import { PROGRAM } from '../../../../testing/program.ts';
