@@ -1,7 +1,7 @@
 /** The nemeses that this project adds to tipocket's, except the storm. */
 
 import { SECOND_US } from '../base/time-units.ts';
-import type { FaultOfRound, NemesisEntry, Occasion } from './nemesis.ts';
+import type { AddedEntry, FaultOfRound, Occasion } from './nemesis.ts';
 import { ROLLING_RESTART, ROLLING_RESTART_ENTRY } from './rolling-restart.ts';
 import {
   between,
@@ -22,12 +22,14 @@ const STALL_US = SECOND_US;
 
 export const ADDITIONS = {
   partition_one_way: {
+    generatorVersion: 1,
     summary: 'partition one node in one direction only (inbound or outbound) for 60 to 179 s',
     generate: (occasion) =>
       onOneNode(occasion, 'partition', { direction: oneOf(occasion.random, ['in', 'out']) }),
   },
   // From Jepsen: quorums overlap in a single node, and a leader in each half counts on that node.
   bridge: {
+    generatorVersion: 1,
     summary: 'partition the cluster into halves that only one node connects, for 60 to 179 s',
     generate(occasion) {
       const names = occasion.topology.nodes.map(({ name }) => name);
@@ -40,6 +42,7 @@ export const ADDITIONS = {
   },
   // A clog may be shorter or longer than the keep-alive timeout of 13 s.
   clog: {
+    generatorVersion: 1,
     summary: 'repeatedly hold all traffic of one node for up to 20 s, then release it in order',
     generate({ random, topology, startUs }) {
       const target = oneOf(random, topology.nodes).name;
@@ -55,6 +58,7 @@ export const ADDITIONS = {
   },
   // From FoundationDB: the set of connected nodes keeps changing.
   swizzle: {
+    generatorVersion: 1,
     summary: 'clog several nodes one after the other, then release them in a different order',
     generate({ random, topology: { nodes }, startUs }) {
       let us = startUs;
@@ -72,11 +76,13 @@ export const ADDITIONS = {
   },
   // Affects one-way messages only.
   reorder: {
+    generatorVersion: 1,
     summary: 'reorder 40 % of the one-way messages between nodes for 60 to 179 s',
     generate: netem('reorder', { percent: 40, correlation: 25 }),
   },
   // Its messages are out of date by the time they arrive.
   far_node: {
+    generatorVersion: 2,
     summary: 'delay the packets of one node by up to about 1 s, for 60 to 179 s',
     generate(occasion) {
       const { random } = occasion;
@@ -88,6 +94,7 @@ export const ADDITIONS = {
   // Connections break although both ends are alive, so a request is executed but its response is
   // lost.
   reset: {
+    generatorVersion: 2,
     summary: 'reset 1 to 30 % of the requests and responses of one node for 60 to 179 s',
     generate: (occasion) =>
       onOneNode(occasion, 'reset', { percent: between(occasion.random, 1, 31), correlation: 0 }),
@@ -95,6 +102,7 @@ export const ADDITIONS = {
   // Like a long GC pause, a debugger or a VM migration: the process resumes with expired leases and
   // does not know how long it was paused. Keep-alive may miss a short pause.
   pause: {
+    generatorVersion: 1,
     summary: 'pause one process (SIGSTOP) for 1 to 19 s or for 60 to 179 s, then resume it',
     generate(occasion) {
       const { random, topology } = occasion;
@@ -106,6 +114,7 @@ export const ADDITIONS = {
 
   // A sync takes 5 ms to 50 ms instead of 0.25 ms.
   slow_disk: {
+    generatorVersion: 1,
     summary: 'one store or PD member syncs 20 to 200 times slower for 60 to 179 s',
     generate(occasion) {
       const target = nodeWithDisk(occasion);
@@ -115,6 +124,7 @@ export const ADDITIONS = {
   },
   // Like a disk whose controller resets.
   stall_disk: {
+    generatorVersion: 1,
     summary: 'one store or PD member cannot sync at all for 1 to 30 s',
     generate(occasion) {
       const spec = { fault: 'stall_disk', target: nodeWithDisk(occasion) };
@@ -124,6 +134,7 @@ export const ADDITIONS = {
   // The disk stalls first, so that there are unsynced writes to lose. None may have been
   // acknowledged.
   lost_unsynced: {
+    generatorVersion: 1,
     summary:
       'stall the disk of one store or PD member, then cut its power: unsynced writes are lost',
     generate(occasion) {
@@ -136,6 +147,7 @@ export const ADDITIONS = {
   // leader on the healthy disk may be the only one with entries that it believes a quorum has. The
   // duration runs from the power cut until the process serves again.
   power_cut: {
+    generatorVersion: 1,
     summary: 'stall the disks of all stores but one, then cut the power of all for 20 to 60 s',
     generate({ random, topology, startUs }) {
       const stores = nodesOfKind(topology, 'tikv');
@@ -149,6 +161,7 @@ export const ADDITIONS = {
 
   // `leader-shuffle` works on the first region, which usually has none of the clients' rows.
   'region-shuffle': {
+    generatorVersion: 2,
     summary:
       '16 operations on random regions within 4 s (transfer leader, move peer, merge, split), then rest',
     generate({ random, startUs }) {
@@ -163,7 +176,7 @@ export const ADDITIONS = {
   },
 
   [ROLLING_RESTART]: ROLLING_RESTART_ENTRY,
-} satisfies Record<string, NemesisEntry>;
+} satisfies Record<string, AddedEntry>;
 
 function nodeWithDisk({ random, topology }: Occasion): string {
   return oneOf(random, nodesOfKind(topology, 'tikv', 'pd')).name;

@@ -1,5 +1,5 @@
 import { ADDITIONS } from './additions.ts';
-import type { Nemesis } from './nemesis.ts';
+import type { SoakNemesis } from './nemesis.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
 
 /** The nemeses from which `storm` and `mix` are composed. */
@@ -7,6 +7,8 @@ export const ENTRIES = { ...TIPOCKET_NEMESES, ...ADDITIONS };
 
 export type EntryName = keyof typeof ENTRIES;
 
-export function nemesisOf(name: EntryName): Nemesis {
-  return { name, origin: name in TIPOCKET_NEMESES ? 'tipocket' : 'wavetank', ...ENTRIES[name] };
+/** All of tipocket's were in the first generator. */
+export function nemesisOf(name: EntryName): SoakNemesis {
+  const origin = name in TIPOCKET_NEMESES ? 'tipocket' : 'wavetank';
+  return { name, origin, generatorVersion: 1, ...ENTRIES[name] };
 }

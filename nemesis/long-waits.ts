@@ -4,11 +4,12 @@
  * event, and lasts a little longer than one of the cluster's timers. Meanwhile the region of the
  * event changes, so that the stalled work, or the replica that lags, resumes in another epoch.
  */
+
 import { SECOND_US } from '../base/time-units.ts';
 import { FAULT_POINT_NAMES, FAULT_POINTS } from '../cluster/shared/fault-points.ts';
 import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
 import { REGION_OPERATIONS } from './fault-kinds.ts';
-import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
+import type { FaultOfRound, Occasion, SoakNemesis } from './nemesis.ts';
 import { between, type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
 import { nodesOfKind, oneOf, someOf, type TargetKind } from './targets.ts';
 import { REGION_LEADER, THERE } from './trigger-events.ts';
@@ -54,9 +55,10 @@ const BACKGROUND_POINTS = DISRUPTIVE_POINTS.filter((name) =>
 const MAX_CHANGES = 8;
 const CHANGE_US = 200 * MS_US;
 
-export const LONG_WAIT_NEMESIS: Nemesis = {
+export const LONG_WAIT_NEMESIS: SoakNemesis = {
   name: 'long_waits',
   origin: 'wavetank',
+  generatorVersion: 6,
   summary:
     'at an event, stall a node, a component or some fault points for longer than a timer of 3 s to 10 min, and change regions meanwhile',
   isBackground: true,

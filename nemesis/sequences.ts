@@ -18,7 +18,7 @@ import { MARKED_PATH_NAMES } from '../cluster/shared/rare-paths.ts';
 import type { Suspension, TriggerEvent } from '../cluster/shared/trigger-event.ts';
 import type { UncheckedFault } from './fault.ts';
 import { pointFault } from './fault-points.ts';
-import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
+import type { FaultOfRound, RandomSource, SoakNemesis } from './nemesis.ts';
 import { CHANGE_PAIRS, regionChanges } from './region-changes.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
 import { oneOf, someOf } from './targets.ts';
@@ -133,9 +133,10 @@ const SECOND_PAIRS = [...SUSPENSIONS, ...PATHS, ...LATE_MESSAGES].flatMap((event
 /** Every pair that the nemesis generates. */
 export const FAULT_PAIRS: readonly string[] = [...new Set([...SECOND_PAIRS, ...CHANGE_PAIRS])];
 
-export const SEQUENCE_NEMESIS: Nemesis = {
+export const SEQUENCE_NEMESIS: SoakNemesis = {
   name: 'fault_sequences',
   origin: 'wavetank',
+  generatorVersion: 4,
   summary:
     'wait for rare paths, waits and late messages, and aim a second fault at their node or region; beside all other nemeses',
   isBackground: true,

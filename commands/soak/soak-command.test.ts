@@ -151,18 +151,8 @@ describe('the plan of a soak', () => {
 
   test('of a 0.1.0 folder is unchanged when resumed with the same flags', async () => {
     const place = join(folder, 'old');
-    const later = [
-      'far_node',
-      'reset',
-      'storm',
-      'region-shuffle',
-      'fault_points',
-      'fault_sequences',
-      'long_waits',
-      'schema_changes',
-      'rolling_restart',
-    ];
-    const nemeses = NEMESES.map(({ name }) => name).filter((name) => !later.includes(name));
+    const first = NEMESES.filter(({ generatorVersion }) => generatorVersion === 1);
+    const nemeses = first.map(({ name }) => name);
     const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
     const plan = { case: 'ledger', swarm, checkDeterminism: false };
     SoakFolder.create(folder, place, plan, '1..3');

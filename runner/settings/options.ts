@@ -3,6 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import {
   CASES,
+  type CaseRequest,
   capabilitiesOf,
   kindNamed,
   LEDGER_PRESETS,
@@ -56,7 +57,7 @@ export const CASE_SETTINGS = [
   'maxWritesPerKey',
   'transfersPerSecond',
   'thinkUs',
-] as const;
+] as const satisfies readonly (keyof CaseRequest['caseOverrides'])[];
 
 /** Options of a case that were set explicitly; absent ones come from the preset. Times in µs. */
 export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
@@ -120,6 +121,20 @@ export interface RunOptions extends NamedEvidence {
   /** An explicit plan; absent: generated from the nemeses and the seed. */
   readonly plan?: FaultPlan;
 }
+
+/** The settings that reach a run's options, by a field of their own or in a group. */
+type Connected =
+  | keyof RunOptions
+  | keyof CaseOverrides
+  | keyof MemoryOverrides
+  | keyof NonNullable<RunOptions['commit']>
+  | (typeof BACKGROUND_SETTINGS)[number];
+
+/**
+ * Any other setting would be accepted and then ignored, so it does not compile. `out` only says
+ * where results are saved.
+ */
+({ out: true }) satisfies Record<Exclude<SettingName, Connected>, true>;
 
 const NEMESIS_NAMES = ALL_NEMESES.map(({ name }) => name);
 
@@ -356,6 +371,12 @@ export const VARIABLES = {
   asyncCommit: 'tidb_enable_async_commit',
   onePhaseCommit: 'tidb_enable_1pc',
 } as const satisfies Partial<Record<SettingName, string>>;
+
+/** A memory or commit setting needs a system variable, unless it is one of these. */
+({ tmpStorageQuotaBytes: true, onPanic: true, knownPanic: true }) satisfies Record<
+  Exclude<keyof MemoryOverrides | (typeof COMMIT_SETTINGS)[number], keyof typeof VARIABLES>,
+  true
+>;
 
 /** Variables that were added in v6.1 or later. */
 const LATER = ['oomAction', 'tmpStorage', 'serverMemoryLimit'] as const;

@@ -1,3 +1,5 @@
+import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
+
 export const NODE_COUNTS = ['tidb', 'tikv', 'pd'] as const;
 
 export const MEMORY_SETTINGS = [
@@ -29,7 +31,7 @@ export const BACKGROUND_SETTINGS = [
   'gcLifeTimeUs',
   'splitMergeIntervalUs',
   'maxStoreDownTimeUs',
-] as const;
+] as const satisfies readonly (keyof BackgroundWork)[];
 
 /** Settings that apply only to a cluster that Wavetank builds from flags. */
 export const CLUSTER_SETTINGS = [

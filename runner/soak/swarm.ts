@@ -3,7 +3,7 @@ import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { Template } from '../../nemesis/fault.ts';
-import { findNemesis } from '../../nemesis/index.ts';
+import { findNemesis, NEMESES } from '../../nemesis/index.ts';
 import { SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import type { ServerVersion } from '../servers/connect/server-info.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
@@ -81,8 +81,11 @@ export interface Swarm {
   readonly draws?: number;
 }
 
-/** The generator version of new soaks. */
-export const GENERATOR_VERSION = 9;
+/** The generator version of new soaks. A new nemesis raises it by its own declaration. */
+export const GENERATOR_VERSION: number = Math.max(
+  9,
+  ...NEMESES.map(({ generatorVersion }) => generatorVersion),
+);
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [

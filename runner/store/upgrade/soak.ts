@@ -4,6 +4,7 @@
  */
 
 import { SECOND_US } from '../../../base/time-units.ts';
+import { NEMESES } from '../../../nemesis/index.ts';
 
 /** The fields of a soak's generator that differ between releases. */
 interface StoredSwarm {
@@ -18,18 +19,12 @@ interface StoredSwarm {
   readonly draws?: number;
 }
 
-/** The generator version that introduced a nemesis, unless it was the first. */
-const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
-  far_node: 2,
-  reset: 2,
-  storm: 2,
-  'region-shuffle': 2,
-  fault_points: 3,
-  fault_sequences: 4,
-  long_waits: 6,
-  schema_changes: 7,
-  rolling_restart: 8,
-};
+/** A nemesis that no generator selects has come from a flag, which every version had. */
+function isKnownTo(version: number, nemesis: string): boolean {
+  return !NEMESES.some(
+    ({ name, generatorVersion }) => name === nemesis && generatorVersion > version,
+  );
+}
 
 /** The plan that the release of `stored` would have made of the flags that gave `plan`. */
 export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
@@ -44,7 +39,7 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
   if (draws === current.draws && !lacksMix) return { ...plan, swarm: current };
   const { draws: _, allowsMix: __, notInMix: ___, ...unmixed } = current;
   const swarm = (draws ?? 1) >= 6 && !lacksMix ? current : unmixed;
-  const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
+  const nemeses = swarm.nemeses.filter((name) => isKnownTo(draws ?? 1, name));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
 }
 
