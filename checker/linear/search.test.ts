@@ -44,13 +44,16 @@ const MODEL = new RegisterModel(new Scalars());
 const EMPTY = MODEL.stateOf(NIL);
 
 /** Result of a search for calls in the order of invocation. */
-function searched(calls: readonly Call[]) {
+function searched(calls: readonly Call[], stepped = (): void => {}) {
   const at = (call: number): Call => calls[call] as Call;
   const input: Calls = {
     count: calls.length,
     invokedAt: Float64Array.from(calls, ({ from }) => from),
     completedAt: Float64Array.from(calls, ({ until }) => until),
-    step: (state, call) => MODEL.step(state, at(call).kind, at(call).a, at(call).b),
+    step(state, call) {
+      stepped();
+      return MODEL.step(state, at(call).kind, at(call).a, at(call).b);
+    },
     isReadOnly: (call) => MODEL.isReadOnly(at(call).kind, at(call).a, at(call).b),
     effect: (call) => [at(call).kind, at(call).a, at(call).b].join(),
     rank: () => Number.NaN,
@@ -87,4 +90,13 @@ test('dozens of concurrent writes of a few values are decided either way', () =>
   const thenRead = (a: number) => [...writes, { kind: READ, a, b: 0, from: 95, until: 96 }];
   expect(searched(thenRead(3))).toEqual({ isOrdered: true, gaveUp: false });
   expect(searched(thenRead(4))).toEqual({ isOrdered: false, gaveUp: false });
+});
+
+test('the work before it gives up does not grow with the number of concurrent calls', () => {
+  const call = (kind: number, a: number) => ({ kind, a, b: 0, from: 0, until: 9 });
+  const writes = Array.from({ length: 20 }, (_, at) => call(WRITE, 1 + at));
+  const impossibleReads = Array.from({ length: 300 }, () => call(READ, 99));
+  let steps = 0;
+  expect(searched([...writes, ...impossibleReads], () => void steps++).gaveUp).toBe(true);
+  expect(steps).toBeLessThan(500_000);
 });
