@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { formatCommand } from '../../base/format-command.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/text/framed.ts';
@@ -21,6 +22,9 @@ import type { ShrinkFlags } from './shrink-options.ts';
 
 /** A shorter budget is used up by starting the workers. */
 const BUDGET_MIN_MS = 2000;
+
+/** After a budget without a result, the advice is so many times as much. */
+const LONGER_BUDGET = 4;
 
 /** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
 export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags): Promise<number> {
@@ -78,13 +82,13 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
   const words = contributionRows(contributions);
   const rows = words.map(({ part, without, breaksAt }) => [part, without, breaksAt.join('\n')]);
   const why = {
-    complete: 'no further reduction fails',
-    time: 'the budget ran out: a longer --budget may find a smaller run',
+    complete: 'nothing more can be removed',
+    time: 'the budget ran out before it was as small as possible',
     stopped: 'interrupted',
   };
   const tried = `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`;
   if (report.report === undefined && formatRunSize(before) === formatRunSize(after))
-    return `no smaller run violates ${failureName(report)}: ${tried}\n`;
+    return `${[`no smaller run violates ${failureName(report)}: ${tried}`, ...howToContinue(report)].join('\n')}\n`;
   return `${[
     `${failureName(report)} still fails`,
     `before: ${formatRunSize(before)}`,
@@ -95,5 +99,17 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
     ...(timedOut === undefined ? [] : [`${counted(timedOut, 'trial')} timed out`]),
     ...(report.report === undefined ? [] : [`report: ${join(report.run, report.report)}`]),
     `run it: ${command}`,
+    ...howToContinue(report),
   ].join('\n')}\n`;
+}
+
+/** The shrunk run is a saved run too. Without one, only more time helps. */
+function howToContinue({ ending, run, report, wallSeconds }: ShrinkReport): string[] {
+  if (ending === 'complete') return [];
+  const longer = { budget: `${Math.ceil((LONGER_BUDGET * wallSeconds) / 60)}m` };
+  const command =
+    report === undefined
+      ? formatCommand('shrink', [run], longer)
+      : formatCommand('shrink', [dirname(join(run, report))]);
+  return [`to continue: ${command}`];
 }

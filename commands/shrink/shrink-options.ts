@@ -29,7 +29,7 @@ export function withShrinkOptions(command: Command): Command {
     .description('find the smallest run that fails in the same way as a saved one')
     .option(
       '--budget <duration>',
-      `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m to ${defaultBudgetMs(ROUND_TRIALS.mostMs) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,
+      `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m to ${defaultBudgetMs(ROUND_TRIALS.mostMs) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure, and longer on a busy machine; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,
     )
     .addOption(jobsOption());
 }

@@ -22,7 +22,7 @@ export class ShrinkProgress implements TrialWatcher {
   /** @param trialMs the wall time that the saved run took up to its failure */
   begin(path: string, budgetMs: number, trialMs: number): void {
     this.budgetMs = budgetMs;
-    this.say(`shrinking ${path}, for at most ${formatDuration(budgetMs * 1000)}`);
+    this.say(`shrinking ${path}, with a budget of ${formatDuration(budgetMs * 1000)}`);
     if (trialMs < SLOW_MS) return;
     const cost = `a full trial takes about ${span(Math.round(trialMs / 1000) * 1e6)}`;
     const advice =

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-report.ts';
+import { actingTimes } from '../../reports/text/plan-outcome.ts';
 import { pageOf, render } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { decidingFailure } from '../../runner/run/failed-check.ts';
@@ -10,7 +11,7 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
-import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
+import { type FailingRun, type FirstFailing, idleAmong } from '../../runner/shrink/failing-run.ts';
 import { reduce } from '../../runner/shrink/reduce.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
 import { endedAfter } from '../../runner/shrink/timeline.ts';
@@ -27,11 +28,11 @@ import {
   savedPlan,
   type TraceChange,
 } from '../../runner/store/stored-run.ts';
-import { setLongTimeout } from '../../runner/worker/long-timer.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { contributionsTo } from './contributions.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { defaultBudgetMs } from './shrink-options.ts';
+import { TimeLimits } from './time-limits.ts';
 import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
 
 /**
@@ -46,12 +47,13 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  * 1. The run is cut off just after its first violation, so that all later trials are short.
  *    If that comes after more than ten virtual minutes, the last round of faults is tried alone
  *    first (`around-violation.ts`), and for a quota check a lower quota (`lower-quota.ts`).
+ *    Then `fewer-faults.ts` removes the faults that have not acted, and large groups of others.
  * 2. `reductions.ts` proposes smaller runs, simplest first: fewer faults, clients and rows, less
  *    time, fewer nodes, fewer operations. One that fails is the new best, and the search restarts.
  *    Seeded defects and keys are removed too, and finally other seeds are tried.
  *    The best is then saved as a run of its own, with a report.
  * 3. `point-of-no-return.ts` finds the time at which the failure became inevitable, with at most
- *    32 runs and a fifth of the budget.
+ *    32 runs.
  * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
  *    thresholds of the faults' parameters.
  *
@@ -59,8 +61,8 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  */
 
 /** Shares of the budget after which reduction ends, and after which the table is started. */
-const SHARE_OF_REDUCTION = 0.65;
-const SHARE_BEFORE_TABLE = 0.85;
+const SHARE_OF_REDUCTION = 0.85;
+const SHARE_BEFORE_TABLE = 0.95;
 /** Share of the budget that repeating a run of another trace version may take. */
 const SHARE_OF_FIRST_RUN = 0.2;
 /** The faults come from the plan. */
@@ -106,7 +108,8 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
   const timeoutMs = trialTimeoutMs(wallSeconds);
   const trials = new Trials({ ...request, program: ownProgram(), failedCheck, timeoutMs });
   const time = budgetMs - MARGIN_MS;
-  const limits = new TimeLimits(stop);
+  // A given budget is wall time. The default one is a number of trials, which a busy machine delays.
+  const limits = new TimeLimits(stop, () => (request.budgetMs === undefined ? trials.slowdown : 1));
   const reducing = limits.after(time * SHARE_OF_REDUCTION);
   const branching = limits.after(time * SHARE_BEFORE_TABLE);
   const explaining = limits.after(time);
@@ -135,8 +138,11 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     const noReturn = await pointOfNoReturn(best, failedCheck, (branch) =>
       trials.run(best.options, branching, branch),
     );
-    const contributions = await contributionsTo(best.options, failedCheck, (options) =>
-      trials.run(options, explaining),
+    // After an incomplete reduction, the table would list faults that the run does not need.
+    const contributions = await contributionsTo(best.options, failedCheck, async (options) =>
+      ending === 'complete' || options.plan === best.options.plan
+        ? trials.run(options, explaining)
+        : undefined,
     );
     const report: ShrinkReport = {
       schema: 'wavetank.shrink/1',
@@ -223,13 +229,17 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const quotaBytes = failedCheck.check.startsWith('quota.') ? (summary.memory?.quota ?? 0) : 0;
   const plan = isOpenEnded(options) ? await savedPlan(folder, stored) : decidePlan(loaded.options);
   const planned = { ...options, ...NO_NEMESES, caseOverrides, plan };
+  // A run that ended early is shrunk as one with that run time.
+  const whole =
+    options.stopAtUs === undefined ? planned : endedAfter(planned, safetyLengthUs(options));
+  const { faults = [], phases = [] } = folder.readReport() ?? {};
+  const setupUs = phases[0]?.untilUs;
   const start: FailingRun = {
-    // A run that ended early is shrunk as one with that run time.
-    options:
-      options.stopAtUs === undefined ? planned : endedAfter(planned, safetyLengthUs(options)),
+    options: whole,
+    idleFaults: idleAmong(actingTimes(whole.plan.faults, faults, setupUs ?? 0), violationAtUs),
     operations: ok + fail + info + (summary.unfinishedOperations ?? 0),
     ...(violationAtUs === undefined ? {} : { violationAtUs }),
-    setupUs: folder.readReport()?.phases[0]?.untilUs,
+    setupUs,
     ...(quotaBytes > 0 && { quotaBytes }),
   };
   const { wallSeconds, simulatedSeconds } = summary;
@@ -243,24 +253,4 @@ function violationTime(folder: RunFolder, { check }: FailedCheck): number | unde
   const atUs = checks.find(({ name }) => name === check)?.atUs;
   const safety = phases.find(({ name }) => name === 'safety');
   return atUs === undefined || safety === undefined ? undefined : atUs - safety.fromUs;
-}
-
-/** Signals that are aborted after a wall time, or as soon as `stop` is. */
-class TimeLimits {
-  private readonly cancels: (() => void)[] = [];
-
-  constructor(private readonly stop: AbortSignal) {}
-
-  after(ms: number): AbortSignal {
-    const limit = new AbortController();
-    const abort = (): void => limit.abort();
-    this.cancels.push(setLongTimeout(abort, ms));
-    this.stop.addEventListener('abort', abort, { once: true });
-    if (this.stop.aborted) abort();
-    return limit.signal;
-  }
-
-  cancel(): void {
-    for (const cancel of this.cancels) cancel();
-  }
 }

@@ -4,7 +4,11 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { findFailure } from '../../runner/run/failed-check.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
-import type { FailingRun, PlannedOptions } from '../../runner/shrink/failing-run.ts';
+import {
+  type FailingRun,
+  idleAmong,
+  type PlannedOptions,
+} from '../../runner/shrink/failing-run.ts';
 import { runInWorker } from '../../runner/worker/run-in-worker.ts';
 import type { WorkerTask } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
@@ -12,6 +16,9 @@ import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-proce
 
 /** A worker that ignores the request to stop is killed after this time; wall ms. */
 const GRACE_MS = 1000;
+
+/** No machine counts as busier than this, so that the default budget has a limit too. */
+const MAX_SLOWDOWN = 5;
 
 /**
  * A candidate that hangs must not use up the budget, and a slow one must not count as passing.
@@ -48,6 +55,8 @@ export class Trials {
   count = 0;
   /** Trials that were abandoned at their timeout. */
   timedOut = 0;
+  /** Their CPU time and their wall time, which is longer on a busy machine; ms. */
+  private readonly spent = { cpuMs: 0, wallMs: 0 };
   private readonly pool: WorkerPool;
   private readonly limit: LimitFunction;
   private readonly known = new Map<string, TrialAnswer>();
@@ -55,6 +64,12 @@ export class Trials {
   constructor(private readonly request: TrialsRequest) {
     this.pool = new WorkerPool(request.program);
     this.limit = pLimit(request.jobs);
+  }
+
+  /** How many times longer the trials have taken than on an idle machine. */
+  get slowdown(): number {
+    const { cpuMs, wallMs } = this.spent;
+    return cpuMs === 0 ? 1 : Math.min(MAX_SLOWDOWN, Math.max(1, wallMs / cpuMs));
   }
 
   /** The result of a candidate; undefined if it timed out, or did not finish before `stop`. */
@@ -118,9 +133,15 @@ export class Trials {
   failingRun(options: PlannedOptions, result: TrialAnswer): FailingRun | undefined {
     const failure = findFailure(this.request.failedCheck, result);
     if (failure === undefined) return undefined;
-    const { operations } = result;
+    const { operations, actedAtUs = [] } = result;
     const { atUs } = failure;
-    return { options, operations, ...(atUs === undefined ? {} : { violationAtUs: atUs }) };
+    const idleFaults = idleAmong(actedAtUs, atUs);
+    return {
+      options,
+      operations,
+      idleFaults,
+      ...(atUs === undefined ? {} : { violationAtUs: atUs }),
+    };
   }
 
   private async cached(
@@ -144,7 +165,13 @@ export class Trials {
     const { watcher, failedCheck } = this.request;
     const reached = (part: number): void => watcher?.reached(task.trial, part);
     reached(0);
-    const answer = await this.inWorker(task, { timeoutMs, graceMs: GRACE_MS, stop, reached });
+    const startedMs = performance.now();
+    const limits = { timeoutMs: timeoutMs * this.slowdown, graceMs: GRACE_MS, stop, reached };
+    const answer = await this.inWorker(task, limits);
+    if (answer?.cpuSeconds !== undefined) {
+      this.spent.cpuMs += 1000 * answer.cpuSeconds;
+      this.spent.wallMs += performance.now() - startedMs;
+    }
     const outcome = answer && (findFailure(failedCheck, answer) ? 'fails' : 'passes');
     watcher?.ended(task.trial, outcome ?? 'abandoned');
     return answer;

@@ -209,7 +209,7 @@ export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
   const spans: LaneSpan[] = [
     {
       ...open,
-      hint: `before ${then} different random choices can avoid the failure`,
+      hint: `before ${then} other timing can avoid the failure`,
       look: 'plain',
     },
     { ...lost, hint: `from ${then} on, all tried random choices end in the failure`, look: 'down' },

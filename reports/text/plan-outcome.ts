@@ -3,6 +3,7 @@ import { clock, span } from '../../base/virtual-time.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { MAX_WAIT_US } from '../../nemesis/fault-kinds.ts';
 import { faultInWords } from '../fault-words.ts';
+import type { RunReport, ViolationWindow } from '../model/run-report.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 
 /**
@@ -92,6 +93,26 @@ export function faultsAround(faults: readonly FaultRecord[], atUs: number, began
   );
 }
 
+/** When the traced cause of a failure happened, if that was before its first violation. */
+export function earlierStepOf({
+  headline,
+  firstViolation,
+}: Pick<RunReport, 'headline' | 'firstViolation'>): number | undefined {
+  const { stepAtUs = Number.POSITIVE_INFINITY } = headline ?? {};
+  return firstViolation && stepAtUs < firstViolation.atUs ? stepAtUs : undefined;
+}
+
+/** The faults at the faulty step or, if that is not known, at the violation. */
+export function faultsAtCause(
+  faults: readonly FaultRecord[],
+  first: ViolationWindow,
+  stepAtUs: number | undefined,
+): string {
+  return stepAtUs === undefined
+    ? faultsAround(faults, first.atUs, first.beganUs)
+    : faultsAround(faults, stepAtUs);
+}
+
 /** The page names all of them at its cursor, and its diagram those that touched the failure. */
 const POINTS_NAMED = 3;
 
@@ -125,6 +146,27 @@ function since(fault: ShownFault): string {
 /** `separates tikv-1 from tidb-0, tikv-0`; empty for any fault but a bridge. */
 export function describeSides({ sides }: ShownFault): string {
   return sides === undefined ? '' : `separates ${sides[0].join(', ')} from ${sides[1].join(', ')}`;
+}
+
+/**
+ * For each fault of a plan, when it first acted; null if it did not.
+ *
+ * @param originUs the time of the run from which those of the plan, and the results, count
+ */
+export function actingTimes(
+  plan: readonly PlannedFault[],
+  faults: readonly FaultRecord[],
+  originUs: number,
+): (number | null)[] {
+  const acted = faults.flatMap((one) =>
+    one.tookEffect ? { ...one, atUs: one.atUs - originUs } : [],
+  );
+  const candidates = groupBy(acted, identityOf);
+  return plan.map(
+    (planned) =>
+      candidates.get(identityOf(planned))?.find((one) => beganAsPlanned(one, planned))?.atUs ??
+      null,
+  );
 }
 
 function identityOf({ nemesis, fault, target, after }: FaultRecord | PlannedFault): string {

@@ -20,16 +20,13 @@ export function describeNoReturn({
   noReturn,
 }: Pick<ShrinkReport, 'after' | 'noReturn'>): string[] {
   if (noReturn === undefined) return [];
-  const { lostAtUs, openAtUs, branches, failed } = noReturn;
-  const otherwise = 'with different random choices';
-  if (openAtUs === undefined) {
-    return [`The failure does not depend on chance: all ${branches} runs ${otherwise} fail, too.`];
-  }
+  const { lostAtUs, openAtUs, branches } = noReturn;
+  if (openAtUs === undefined)
+    return [`The failure is no race: it recurred in all ${branches} runs with other timing.`];
   const when = lostAtUs > seconds * 1e6 ? ', during the final operations and reads' : '';
-  const earlier = openAtUs === 0 ? 'the start' : span(openAtUs);
+  const from = openAtUs === 0 ? 'the start' : span(openAtUs);
   return [
-    `The failure becomes inevitable at ${span(lostAtUs)}${when}. Continued from there ${otherwise}, ` +
-      `all ${branches} runs fail; from ${earlier}, ${failed === 0 ? 'none' : `only ${failed}`}.`,
+    `The failure depends on timing. The deciding step is probably between ${from} and ${span(lostAtUs)}${when}.`,
   ];
 }
 

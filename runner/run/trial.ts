@@ -1,6 +1,7 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
+import { actingTimes } from '../../reports/text/plan-outcome.ts';
 import { type Observer, type PhasesInput, UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -18,6 +19,8 @@ export interface TrialAnswer {
   readonly failures: readonly FailedCheck[];
   /** Operations of the workload, whatever their outcome, and those still in flight. */
   readonly operations: number;
+  /** For each fault of its plan, when it first acted, from the start of the safety phase; or null. */
+  readonly actedAtUs?: readonly (number | null)[];
   readonly exercised?: Exercised;
   /** CPU time of the trial. */
   readonly cpuSeconds?: number;
@@ -62,6 +65,7 @@ export async function trial(
     verdict: compose(checks).verdict,
     failures: failuresIn(checks, planStartUs),
     operations: ok + fail + info + tally.unfinished,
+    actedAtUs: actingTimes(result.plan.faults, result.faults, planStartUs),
     exercised: exercisedIn(result),
     cpuSeconds: (user + system) / 1e6,
     interrupted,

@@ -6,6 +6,8 @@ export interface FailingRun {
   /** Time of the first violation, if known; virtual µs from the start of the safety phase. */
   readonly violationAtUs?: number;
   readonly operations: number;
+  /** Positions in its plan of the faults that had not acted by then. */
+  readonly idleFaults?: readonly number[];
   /**
    * Of the saved run: the length of its setup phase, which the time of a seeded defect includes.
    */
@@ -41,4 +43,12 @@ export function simplest(propose: (run: FailingRun) => readonly PlannedOptions[]
       best = found;
     }
   };
+}
+
+/** @param actedAtUs of each fault of a plan; null if it never acted */
+export function idleAmong(
+  actedAtUs: readonly (number | null)[],
+  violationAtUs = Number.POSITIVE_INFINITY,
+): number[] {
+  return actedAtUs.flatMap((us, at) => (us === null || us > violationAtUs ? at : []));
 }

@@ -9,7 +9,14 @@ import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { aroundViolation } from './around-violation.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
 import { lowerQuota } from './lower-quota.ts';
-import { endSooner, FIRST_REDUCTIONS, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
+import {
+  endSooner,
+  FIRST_REDUCTIONS,
+  guessCalmRun,
+  guessSmallRun,
+  lessTime,
+  REDUCTIONS,
+} from './reductions.ts';
 import { singleEpisode } from './single-episode.ts';
 
 /**
@@ -52,16 +59,24 @@ async function reduceFully(start: FailingRun, firstFailing: FirstFailing): Promi
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
   const lowered = await lowerQuota(start, possible);
   const near = await possible(aroundViolation(lowered));
-  // Small loads seldom fail under dozens of faults, so those go first.
-  const fewer = near && (await round(near, possible, FIRST_REDUCTIONS));
-  const shorter = await singleEpisode(fewer ?? lowered, withFewSeeds);
-  let best = await round(await guessSmallRun(shorter, withFewSeeds), possible);
+  const shorter = await singleEpisode(near ?? lowered, withFewSeeds);
+  const cut = await cutAtViolation(shorter, possible);
+  // Small loads seldom fail under dozens of faults, so those go before any guess that has faults.
+  const fewer = await round(await guessCalmRun(cut, possible), possible, FIRST_REDUCTIONS);
+  let best = await round(await guessSmallRun(fewer, possible), possible);
+  best = await guessSmallRun(await guessCalmRun(best, withFewSeeds), withFewSeeds);
   for (;;) {
     let smaller = await round(best, withFewSeeds);
     if (smaller === best) smaller = await lessTime(best, withAllSeeds);
     if (smaller === best) return best;
     best = smaller;
   }
+}
+
+/** Without the time of the violation, `endSooner` guesses, which can wait. */
+async function cutAtViolation(run: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
+  const { violationAtUs = Number.POSITIVE_INFINITY, options } = run;
+  return violationAtUs < options.runTimeUs ? endSooner(run, firstFailing) : run;
 }
 
 async function round(

@@ -2,6 +2,13 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { fewestParts } from '../../cases/shared/fewest-parts.ts';
 import { defectName } from '../settings/seeded-defects.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
+import {
+  fewerFaults,
+  fewerKindsOfFault,
+  startLater,
+  withLatestFaults,
+  withoutIdleFaults,
+} from './fewer-faults.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';
 import {
   endedAfter,
@@ -24,21 +31,6 @@ export const endSooner: Reduction = simplest((run) => {
     violationAtUs === undefined || violationAtUs >= runTimeUs ? shares : [timeAfter(violationAtUs)];
   return ends.filter((us) => us < runTimeUs).map((us) => endedAfter(options, us));
 });
-
-/** A violation is mostly due to the last few faults before it. */
-const startLater: Reduction = simplest(({ options }) => withLatestFaults(options));
-
-const fewerFaults: Reduction = async (run, firstFailing) => {
-  let best = run;
-  await fewestParts(run.options.plan.faults, async (selections) => {
-    const found = await firstFailing(
-      selections.map((faults) => ({ ...best.options, plan: { faults } })),
-    );
-    best = found ?? best;
-    return found?.options.plan.faults;
-  });
-  return best;
-};
 
 const fewerDefects: Reduction = async (run, firstFailing) => {
   let best = run;
@@ -84,14 +76,24 @@ const defectsFromStart: Reduction = simplest(({ options }) => {
   return bugs.join() === options.bugs.join() ? [] : [{ ...options, bugs }];
 });
 
-/** The reductions of a run that has just been cut out of a long one. */
-export const FIRST_REDUCTIONS: readonly Reduction[] = [defectsFromStart, fewerFaults];
+/** Finer groups would take more trials than the whole budget has. */
+const LARGE_GROUPS = 8;
+
+/** The reductions of a run whose trials are still expensive. Each takes only a few of them. */
+export const FIRST_REDUCTIONS: readonly Reduction[] = [
+  defectsFromStart,
+  withoutIdleFaults,
+  startLater,
+  fewerKindsOfFault,
+  fewerFaults(LARGE_GROUPS),
+];
 
 /** Reductions of each round, in this order: first those that make all later trials cheap. */
 export const REDUCTIONS: readonly Reduction[] = [
   defectsFromStart,
+  withoutIdleFaults,
   startLater,
-  fewerFaults,
+  fewerFaults(),
   fewerDefects,
   fewerClientsAndRows,
   lessTime,
@@ -99,8 +101,6 @@ export const REDUCTIONS: readonly Reduction[] = [
   fewerOperations,
 ];
 
-/** Time before the first remaining fault, when earlier faults are removed. */
-const LEAD_US = SECOND_US;
 /** Numbers of operations of the small workloads. */
 const OPERATIONS = [40, 200, 400];
 
@@ -109,35 +109,34 @@ const OPERATIONS = [40, 200, 400];
  * guesses take less time than one trial of a large run. One of them is often right, because most
  * anomalies need only two clients, two rows and the last few faults.
  */
-export const guessSmallRun: Reduction = simplest((run) => {
-  const options = endedSoon(run);
-  const faultSets = [{ ...options, plan: { faults: [] } }, ...withLatestFaults(options), options];
-  const loads = smallLoads(options);
-  const guesses = faultSets.flatMap((each) => loads.map((load) => withLoad(each, load)));
-  if (isLate(run)) guesses.sort((a, b) => a.runTimeUs - b.runTimeUs);
-  const known = JSON.stringify(run.options);
-  return guesses.filter((guess) => JSON.stringify(guess) !== known);
-});
+export const guessSmallRun: Reduction = guessing((options) => [
+  ...withLatestFaults(options),
+  options,
+]);
+
+/** The same for the many failures that need no fault. */
+export const guessCalmRun: Reduction = guessing((options) => [
+  { ...options, plan: { faults: [] } },
+]);
+
+function guessing(faultSetsOf: (options: PlannedOptions) => PlannedOptions[]): Reduction {
+  return simplest((run) => {
+    const options = endedSoon(run);
+    const loads = smallLoads(options);
+    const guesses = faultSetsOf(options).flatMap((each) =>
+      loads.map((load) => withLoad(each, load)),
+    );
+    if (isLate(run)) guesses.sort((a, b) => a.runTimeUs - b.runTimeUs);
+    const known = JSON.stringify(run.options);
+    return guesses.filter((guess) => JSON.stringify(guess) !== known);
+  });
+}
 
 /** Ends the run after the first violation, but leaves a few clients time to conflict. */
 function endedSoon({ options, violationAtUs }: FailingRun): PlannedOptions {
   if (violationAtUs === undefined) return options;
   const untilUs = Math.max(SECOND_US, timeAfter(violationAtUs));
   return untilUs < options.runTimeUs ? endedAfter(options, untilUs) : options;
-}
-
-/** The last fault alone, then the last two, four, …: moved to the beginning of the run. */
-function withLatestFaults(options: PlannedOptions): PlannedOptions[] {
-  const { faults } = options.plan;
-  const runs: PlannedOptions[] = [];
-  for (let count = 1; count < faults.length; count *= 2) {
-    const kept = faults.slice(-count);
-    const first = kept.find(({ after }) => after === undefined);
-    const fromUs = (first?.atUs ?? 0) - LEAD_US;
-    const later = { ...options, plan: { faults: kept } };
-    runs.push(fromUs > 0 ? withoutInterval(later, 0, fromUs) : later);
-  }
-  return runs;
 }
 
 /** Two clients at a low and at a higher rate; then eight clients. */
