@@ -2,6 +2,7 @@ import { count } from '../base/counted.ts';
 import { UsageError } from '../base/usage-error.ts';
 import { capabilitiesOf, ledgerOptions } from '../cases/index.ts';
 import { loadedRows } from '../cases/ledger/ledger-options.ts';
+import { isRepeatable } from '../checker/contract/scenario-sql.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import type { RunSummary } from '../reports/model/run-summary.ts';
@@ -23,6 +24,7 @@ import { targetOf } from '../runner/settings/target.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
 import { addToIndex } from '../runner/soak/write-index.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
+import type { RunFolder } from '../runner/store/run-folder.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { confirmPressure } from './shared/confirm.ts';
@@ -126,6 +128,12 @@ export async function replayCommand(
   run: string | undefined,
   flags: OutputFlags & OutFlags & { readonly expectFixed?: boolean },
 ): Promise<number> {
+  const concluded = await (await import('./repeat/killed-run.ts')).concludeIfKilled(run, flags);
+  if (concluded && !concluded.contract?.findings.some(isRepeatable)) {
+    printResult(flags, concluded.summary, (look) => renderText(concluded, look));
+    return concluded.summary.exitCode;
+  }
+  if (concluded) warn(`the run was killed; its verdict is now saved: ${concluded.summary.verdict}`);
   const saved = await (await import('./repeat/saved-findings.ts')).savedFindings(run, flags);
   if (saved) return (await import('./repeat/replay-findings.ts')).replayFindings(saved, flags);
   if (flags.expectFixed) {
@@ -139,16 +147,28 @@ export async function replayCommand(
   const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
   const interrupt = new Interrupt(progress.say, flags.tied);
   const result = await replay(folder, progress, () => interrupt.asked);
+  const completed = result.saved && (await withSavedTrace(folder, progress, interrupt));
   interrupt.dispose();
   for (const warning of result.warnings) progress.say(`warning: ${warning}`);
-  const interrupted = interrupt.asked;
+  const interrupted = interrupt.asked && !completed;
   printResult(flags, replayAnswer(result, interrupted), (look) =>
     interrupted
       ? 'interrupted: the rest of the trace was not compared\n'
-      : `${fitted(look, describeReplay(result, folder.path))}\n`,
+      : `${fitted(look, describeReplay(result, folder.path))}\n${completed ? renderText(completed, look) : ''}`,
   );
   if (interrupted) return EXIT.unknown;
   return (result.otherVersion?.reproduced ?? result.same) ? EXIT.valid : EXIT.invalid;
+}
+
+/** The new result of a killed run, with the steps of its failure. */
+async function withSavedTrace(
+  folder: RunFolder,
+  progress: Progress,
+  interrupt: Interrupt,
+): Promise<RunReport> {
+  const { traceSavedRun } = await import('../runner/run/trace-failure.ts');
+  await traceSavedRun(folder, { progress, stopping: () => interrupt.asked });
+  return (await import('../runner/report/stored-report.ts')).readStoredReport(folder.path);
 }
 
 function describeReplay(result: ReplayResult, folder: string): string {
@@ -160,6 +180,7 @@ function describeReplay(result: ReplayResult, folder: string): string {
   }
   if (same) {
     const line = `same: hash ${hash} after ${events} events, as in ${folder} (${verdict})`;
+    if (result.saved) return `${line}\nThe verdict of the part that ran is now saved:`;
     return verdict === original.verdict && verdict !== 'unknown' ? line : `${line}\n${outcome}`;
   }
   const change =

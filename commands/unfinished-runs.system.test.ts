@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import type { VerdictKind } from '../checker/checker.ts';
 import { runsIn } from '../runner/store/run-folder.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { onFullDisk } from '../testing/full-disk.ts';
@@ -23,14 +24,23 @@ function pageIn(project: string): string {
   return join(runsIn(join(project, 'store'))[0] ?? project, 'report.html');
 }
 
-async function expectEverywhere(project: string, verdict: 'invalid' | 'unknown'): Promise<void> {
+async function expectSaved(project: string, verdict: VerdictKind): Promise<void> {
   expect((await wavetankIn(project, 'list', 'runs')).stdout).toContain(`  ${verdict}  `);
   expect((await wavetankIn(project, 'report', '--no-open')).stderr).not.toContain('in progress');
   expect(readFileSync(pageIn(project), 'utf8')).toContain(`<title>${verdict}`);
+}
+
+async function expectChecked(project: string, verdict: VerdictKind): Promise<void> {
+  await expectSaved(project, verdict);
   const checked = await wavetankIn(project, 'check', 'last', '--out=store', '--json');
   expect(JSON.parse(checked.stdout)).toMatchObject({ verdict });
+}
+
+async function expectEverywhere(project: string, verdict: VerdictKind): Promise<void> {
+  await expectChecked(project, verdict);
   const replayed = await wavetankIn(project, 'replay', '--json');
   expect(JSON.parse(replayed.stdout)).toMatchObject({ same: true, verdict });
+  await expectSaved(project, verdict);
 }
 
 test.each([PANICKING, LOSING])(
@@ -68,10 +78,27 @@ test('a suspended run is in progress; if killed, its partial history proves noth
   expect(readFileSync(pageIn(project), 'utf8')).toBe('written by the run');
   run.kill('SIGKILL');
   await run;
-  await expectEverywhere(project, 'unknown');
+  await expectChecked(project, 'unknown');
   writeFileSync(join(project, 'steps.mjs'), counterCase({ step: 1, slack: -5 }));
   expect(await wavetankIn(project, 'check', 'last')).toMatchObject({
     exitCode: 3,
     stdout: expect.stringContaining('the missing operations may explain'),
   });
+});
+
+test('replay saves the verdict of a killed ledger, and names the command for the rest', async () => {
+  const project = newProject();
+  const ledger = ['ledger', '--accounts=50', '--concurrency=3', '--transfers-per-second=2'];
+  const run = start(project, 'run', ...ledger, '--nemesis=none', '--seed=1', '--run-time=100h');
+  while (!existsSync(pageIn(project))) await sleep(50);
+  run.kill('SIGKILL');
+  await run;
+  await expectChecked(project, 'unknown');
+  const { stdout } = await wavetankIn(project, 'replay');
+  expect(stdout).toMatch(/is now saved.*money +✓ conserved.*run ledger [^\n]*--ledger-age/s);
+  expect((await wavetankIn(project, 'list', 'runs')).stdout).toContain('all checks passed');
+  expect(readFileSync(pageIn(project), 'utf8')).toContain('all checks passed');
+  // From now on it is like a run that Ctrl-C has ended.
+  const again = await wavetankIn(project, 'replay', '--json');
+  expect(JSON.parse(again.stdout)).toMatchObject({ same: true });
 });

@@ -183,7 +183,7 @@ describe('the report page', () => {
       expect(text).toContain(
         'It still fails with 1 planned fault, 2 clients, 3 nodes, 12 operations',
       );
-      expect(text).toContain('The failure becomes inevitable at 48.8 ms. Continued from there');
+      expect(text).toContain('and 48.8 ms.');
       expect(text).toContain('kill tikv-1 from 20ms to 60ms');
       expect(text).toContain(SHRUNK.command);
       expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(390);

@@ -17,6 +17,9 @@ export interface Standing {
 /** The rows of the result say what was shown. */
 export const NO_VIOLATION = 'no check was violated';
 
+/** The purpose of the command with which a ledger goes on after a kill or Ctrl-C. */
+export const FROM_REACHED_AGE = 'Continue from the age that the ledger had reached';
+
 export function standingOf(report: ReportWithChecks): Standing {
   const { summary, running, headline } = report;
   if (running !== undefined && summary.verdict !== 'invalid') {

@@ -57,7 +57,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   ],
   'raft.skip-log-matching-check': ['raft', 0, 0, 'appended entries after index'],
   'raft.confNotSaved': ['raft', 0, 0, 'on disk, but its region has'],
-  'raft.snapshotNeverSent': ['raft', 0, 0, 'has stayed without a snapshot'],
+  'raft.snapshotNeverSent': ['region', 0, 0, 'has received no snapshot'],
   'raft.snapshotOmitsLocks': ['region', 1, 1, 'but tikv-3 does not'],
   'raft.followerSkipsLock': ['region', 1, 1, 'but did not store the lock'],
   'txn.heartbeatOutlivesTxn': ['transaction', 1, 1, 'still renews the lock TTL'],
@@ -80,13 +80,13 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'client.undeterminedAsFail': ['client', 1, 1, 'its deciding request got no response'],
   'client.undeterminedAsSuccess': ['client', 1, 1, 'no store had confirmed its prewrite'],
   'client.unknownAsFail': ['client', 0, 1, 'its commit request got no response'],
-  'client.driverReplaysCommit': ['client', 0, 1, 'was reported as failed (Duplicate entry'],
+  'client.driverReplaysCommit': ['client', 0, 1, 'was lost: its commit request got no'],
   'client.failAfterDurable': ['client', 1, 1, 'the stores had confirmed its commit'],
   'sql.staleSchemaWrite': ['sql', 4, 1, 'without their entries in the index'],
   'sql.insertLost': ['sql', 2, 1, 'but sent none of them to the stores'],
   'sql.lastRowLost': ['sql', 1, 1, 'but sent 99 of them to the stores'],
   'sql.operandCutOff': ['unknown', 1, 1, 'but its balance went from'],
-  'sql.limitBeforeOrder': ['unknown', 1, 2, 'both wrote entry'],
+  'sql.limitBeforeOrder': ['sql', 1, 1, 'did not lock ledger_accounts('],
   'txn.blindAutoRetry': ['transaction', 2, 1, 'in a new transaction, without repeating its reads'],
   'txn.pointGetSkipsLock': ['transaction', 1, 2, 'did not lock registers('],
   'txn.isolationForgotten': ['transaction', 1, 1, 'outside the snapshot of'],
@@ -127,6 +127,24 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'mem.fallbackCycle': ['memory', 0, 0, 'tokens'],
   'mem.globalKill.wrongVictim': ['memory', 0, 0, 'as the largest session'],
   'mem.globalKill.ineffective': ['memory', 0, 0, 'after the server memory limit had killed it'],
+};
+
+const WRONG_ONLY_IN_RESULT =
+  'no rule watches the rows within an operator, so only its result is wrong';
+
+/** The defects whose page cannot lead with a faulty step, and why. It leads with the symptom. */
+export const WITHOUT_CAUSE: Readonly<Partial<Record<BugName, string>>> = {
+  'mem.aggPartitionLost': WRONG_ONLY_IN_RESULT,
+  'mem.hashAggSpill.wrongResult': WRONG_ONLY_IN_RESULT,
+  'mem.sortPartitionLost': WRONG_ONLY_IN_RESULT,
+  'mem.spill.rowContainerRace': WRONG_ONLY_IN_RESULT,
+  'sql.operandCutOff': 'no rule watches the evaluation of an expression',
+  'txn.lazyCheckInconsistent': 'only the reference model knows that the write had to fail',
+  'txn.memLockInvisible': 'the read is legal when it is served, and wrong only after the commit',
+  'txn.staleRouteRetried': 'each retry is legal, and only their number is wrong',
+  'tso.stallsAfterSave': 'the defect is a step that never happens',
+  'raft.snapshotNeverSent': 'the defect is a step that never happens',
+  'raft.snapshotOmitsLocks': 'replicas are compared at rest, long after the snapshot',
 };
 
 /** The recipes that are quick enough for `npm test`, with the settings that shorten them. */

@@ -304,7 +304,9 @@ describe('no leak', () => {
 
   it('is violated by a token that a reader never returns', () => {
     const statements = [statement({ left: { ...statement({}).left, tokens: 1 } })];
-    expect(outcomeOf('no-leak', { statements })).toContain('leaked 1 token');
+    expect(outcomeOf('no-leak', { statements })).toContain(
+      "leaked 1 token of a table reader's rate limit",
+    );
   });
 
   it('is violated by rows that are spilled although they fit in memory', () => {

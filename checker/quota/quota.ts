@@ -54,7 +54,7 @@ function leaksOf(statement: StatementEvent): StatementViolation[] {
   const leaked: string[] = [];
   if (requests !== 0) leaked.push(counted(requests, 'request'));
 
-  if (tokens !== 0) leaked.push(counted(tokens, 'token'));
+  if (tokens !== 0) leaked.push(`${counted(tokens, 'token')} of a table reader's rate limit`);
   const files = objectionTo(recordOfStatement(statement), 'quota.no-leak.files');
   const violations: StatementViolation[] = files
     ? [{ ...files, rule: 'quota.no-leak.resources', site: 'temporary file' }]

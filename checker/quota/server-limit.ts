@@ -74,7 +74,7 @@ function victimChoiceViolations(
   const violations: StatementViolation[] = [];
   if (exempt) violations.push(wrongVictim('although it is exempt', 'an exempt statement survives'));
   if (peak < rival) {
-    const usage = say`its peak was ${{ bytes: peak }} and another's was ${{ bytes: rival }}`;
+    const usage = say`the peak of all its statements was ${{ bytes: peak }} and another's was ${{ bytes: rival }}`;
     const expected = say`the session with ${{ bytes: rival }} is killed`;
     violations.push(wrongVictim(say`as the largest session, but ${usage}`, expected));
   }

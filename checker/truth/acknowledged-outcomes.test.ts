@@ -65,3 +65,9 @@ test('a commit without a response must not be reported as failed, whatever its f
     'txn #0 was reported as failed (Lost connection), but its transaction was left undetermined: its commit request got no response',
   );
 });
+
+test('a success without a response to its commit is the fault of the client, not of a store', () => {
+  const lost = [['ok', undefined]] as const;
+  expect(check(lost).evidence).toMatchObject({ kind: 'symptom', component: 'unknown' });
+  expect(check(lost, { unanswered: [0] }).evidence).toMatchObject({ component: 'client' });
+});

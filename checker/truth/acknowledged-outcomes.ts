@@ -11,6 +11,8 @@ import type { Op } from '../history.ts';
  */
 const CLAIMS = 32_768;
 
+const NO_RESPONSE = 'its commit request got no response';
+
 interface Outcomes {
   readonly outcomes: AcknowledgedOutcomes;
   /** All clients have finished, so a transaction that has left no trace is lost. */
@@ -66,7 +68,7 @@ export class AcknowledgedOutcomes {
     if (startTs === undefined) return;
     const claim = { index, f, outcome, error, startTs, atUs, isOld: false };
     if (outcome === 'fail' && this.truth.unanswered().has(startTs)) {
-      this.blame(claim, 'left undetermined: its commit request got no response');
+      this.blame(claim, `left undetermined: ${NO_RESPONSE}`);
       return;
     }
     if (!this.isSettled(claim)) this.claims.push(claim);
@@ -94,7 +96,9 @@ export class AcknowledgedOutcomes {
   private blameLost(): void {
     const undecided = this.truth.undecided();
     for (const claim of this.claims) {
-      if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
+      if (claim.outcome !== 'ok' || undecided.has(claim.startTs)) continue;
+      const isUnanswered = this.truth.unanswered().has(claim.startTs);
+      this.blame(claim, isUnanswered ? `lost: ${NO_RESPONSE}` : 'lost');
     }
   }
 

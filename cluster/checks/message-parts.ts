@@ -1,10 +1,11 @@
 /** Phrases shared by the messages of the cluster's checks. */
 
+import { formatSize } from '../../base/size.ts';
 import { type Message, type Part, say, txn } from '../../rules/message.ts';
 import type { Key } from '../shared/key.ts';
 import { physicalMs, virtualUs } from '../shared/timestamp.ts';
 import type { MemoryLeak, Tracker } from '../tidb/index.ts';
-import { formatBytes, TRACKER_NAMES } from '../tidb/language.ts';
+import { TRACKER_NAMES } from '../tidb/language.ts';
 import type { RaftCommand } from '../tikv/command.ts';
 
 /** `85 µs`, `243 ms`, `10.0 s`. */
@@ -69,7 +70,7 @@ export function borderChange(command: RaftCommand): string | undefined {
 /** The bytes of a tracker, and the part of the statement that holds most of them; empty if none. */
 export function held(tracker: Tracker, where: string, operators: MemoryLeak['operators']): string {
   if (tracker.consumed === 0) return '';
-  return `${formatBytes(tracker.consumed)} ${where} for its ${holderOf(tracker, operators)}`;
+  return `${formatSize(tracker.consumed)} ${where} for its ${holderOf(tracker, operators)}`;
 }
 
 /** The operator or the part of one that holds the most of a tracker's bytes. */

@@ -6,7 +6,6 @@ import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
-import { targetOf } from '../../runner/settings/target.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
@@ -63,10 +62,9 @@ function runPage(folder: string, notify: Notify): string {
 }
 
 function describeKilled(folder: string, status: RunStatus): string {
-  const { verdict, cause, options } = status;
+  const { verdict, cause } = status;
   if (verdict === 'invalid') return `${whyUnfinished(status)}; it is invalid: ${oneLine(cause)}`;
-  const command = targetOf(options).isSimulated ? 'replay' : 'check';
-  return `${cause}. To check the part that ran: ${formatCommand(command, [folder])}`;
+  return `${cause}. To check the part that ran: ${formatCommand('replay', [folder])}`;
 }
 
 function soakPage(path: string, notify: Notify): string {

@@ -5,11 +5,24 @@ export interface Retraced {
   readonly steps: readonly RetracedStep[];
   /** Names of rows: `ledger_accounts(acc7, 4)`. */
   readonly rows: readonly string[];
+  /** Of a user's case: the data that the operation of its violation has read. */
+  readonly asRead?: RowsAsRead;
   /** Output of EXPLAIN for the statement that the headline is about, if it is about one. */
   readonly plan?: {
     readonly columns: readonly string[];
     readonly rows: readonly (readonly string[])[];
   };
+}
+
+export interface RowsAsRead {
+  /** The operation: `swap #7`. */
+  readonly reader: string;
+  /** The latest written of its rows, each with its value and the operation that had written that. */
+  readonly rows: readonly {
+    readonly name: string;
+    readonly row: string;
+    readonly writer: string;
+  }[];
 }
 
 export interface RetracedStep {

@@ -1,17 +1,20 @@
 /**
  * The browser side of a run's report. The first screen has the verdict, its cause and the picture
  * that proves it. All views of time follow one cursor (`time/view.ts`), and the panel beside them
- * shows the state at that moment. Commands, checks and settings come last.
+ * shows the state at that moment. Commands, checks and settings come last, and on the page of a
+ * failure the sections that it does not concern are folded.
  *
  * The page is one file with its data, script and styles. The layout of its views is computed in
  * `../drawing/`, which is tested without a browser.
  */
+
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { findingsHeading } from '../bug-report/findings-text.ts';
 import type { PageData } from '../page-data.ts';
 import { busiest, timesOf } from '../page-data.ts';
 import { standingOf } from '../standing.ts';
+import { unconcernedSections } from '../unconcerned-sections.ts';
 import { EvidenceCard } from './evidence/evidence-card.tsx';
 import { Pictures } from './evidence/pictures.tsx';
 import { Statements } from './evidence/statements.tsx';
@@ -22,7 +25,7 @@ import { mount } from './parts/mount.tsx';
 import { useObserved } from './parts/observable.ts';
 import { RunningNote } from './parts/running-note.tsx';
 import { Section } from './parts/section.tsx';
-import type { SectionLink } from './parts/sections.ts';
+import { FOLDED, type SectionLink } from './parts/sections.ts';
 import { TopBar } from './parts/top-bar.tsx';
 import { AtCursor } from './run/at-cursor.tsx';
 import { Checks } from './run/checks.tsx';
@@ -147,4 +150,7 @@ function sectionsOf({ report, log }: Run): SectionLink[] {
   return sections.filter((section) => section !== false);
 }
 
-mount<PageData>('report', (data) => <Page {...data} />);
+mount<PageData>('report', (data) => {
+  FOLDED.set(Object.fromEntries(unconcernedSections(data.report).map((id) => [id, true])));
+  return <Page {...data} />;
+});

@@ -13,10 +13,16 @@ import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { rowsOfRun } from '../run-rows.ts';
 import { describeAllHarms, leadOfRun, titleOfRun } from '../run-title.ts';
 import { warningsOf } from '../run-warnings.ts';
-import { earlyEndOf, NO_VIOLATION, pendingTrace, standingOf } from '../standing.ts';
+import {
+  earlyEndOf,
+  FROM_REACHED_AGE,
+  NO_VIOLATION,
+  pendingTrace,
+  standingOf,
+} from '../standing.ts';
 import { lengthOfRun } from '../target-wording.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
-import { faultsAround } from './plan-outcome.ts';
+import { earlierStepOf, faultsAtCause } from './plan-outcome.ts';
 import { rowLines } from './row-lines.ts';
 import { fitted, joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
@@ -73,10 +79,12 @@ function gapsOf({ summary, contract }: RunReport): readonly string[] {
 
 function findingLines(report: RunReport): string[] {
   const { firstViolation: first } = report;
-  const around = first && faultsAround(withSides(report), first.atUs, first.beganUs);
+  const stepAtUs = earlierStepOf(report);
+  const around = first && faultsAtCause(withSides(report), first, stepAtUs);
+  const caused = stepAtUs === undefined ? '' : `, caused at ${clockMs(stepAtUs)}`;
   return [
     violatedLine(report),
-    first ? `First seen at ${clockMs(first.atUs)}. ${around}` : '',
+    first ? `First seen at ${clockMs(first.atUs)}${caused}. ${around}` : '',
     describeAllHarms(report.summary),
     panicLine(report),
     report.summary.isWavetankDefect ? WAVETANK_DEFECT : '',
@@ -95,6 +103,8 @@ function nextCommand(report: RunReport): readonly NextCommand[] {
     const { withFixed: purpose, comparison: command } = KNOWN_ISSUE;
     return [report.commands.find((one) => one.purpose === purpose) ?? { purpose, command }];
   }
+  const rest = report.commands.find(({ purpose }) => purpose === FROM_REACHED_AGE);
+  if (rest !== undefined && report.summary.verdict !== 'invalid') return [rest];
   const onOld = report.commands.find(({ purpose }) => purpose === KNOWN_ISSUE.onItsVersion);
   if (onOld !== undefined) return [onOld];
   const shrink = report.commands.find(({ command }) => command.startsWith(formatCommand('shrink')));

@@ -1,17 +1,21 @@
 /** What a result says about the growth of the ledger's table. */
+
 import { basename, dirname } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { cancelsWithoutPanic } from '../../base/releases.ts';
-import { ledgerOptions } from '../../cases/index.ts';
+import { SECOND_US } from '../../base/time-units.ts';
+import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows, pastTransfers } from '../../cases/ledger/ledger-options.ts';
 import type { NextCommand } from '../../reports/model/run-report.ts';
 import { KNOWN_ISSUE } from '../../reports/panics.ts';
+import { FROM_REACHED_AGE } from '../../reports/standing.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { hasSetting, type RunOptions } from '../settings/options.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { isOpenEnded } from '../settings/run-length.ts';
 import { FILES, foldersIn, RunFolder } from '../store/run-folder.ts';
 
 /** The part of the table that no client of the run wrote; undefined for a new ledger. */
@@ -21,6 +25,29 @@ export function describeLoaded(options: RunOptions, { phases }: PhasesResult): s
   const ledger = ledgerOptions(options);
   const transfers = counted(pastTransfers(ledger), 'earlier transfer');
   return `${count(loadedRows(ledger))} rows: ${count(ledger.accounts)} accounts and ${transfers} (${formatDuration(ledgerAgeUs)})`;
+}
+
+/** A ledger that has not reached its run time goes on with a generated table of its age. */
+export function fromReachedAge(options: RunOptions, result: PhasesResult): NextCommand[] {
+  const { endedEarly, phases, simulatedUs, planStartUs } = result;
+  const wasCutShort = endedEarly
+    ? endedEarly.reason === 'interrupt'
+    : phases.at(-1)?.name === 'safety';
+  if (!wasCutShort || !capabilitiesOf(options.case).verifiesTransfers || options.plan) return [];
+  const ranSeconds = endedEarly?.atSeconds ?? (simulatedUs - planStartUs) / SECOND_US;
+  const ranUs = Math.floor(ranSeconds) * SECOND_US;
+  const { ledgerAgeUs, transfersPerSecond } = ledgerOptions(options);
+  if (ranUs === 0 || ranUs >= options.runTimeUs || transfersPerSecond === undefined) return [];
+  if (isOpenEnded(options)) return [];
+  const { stopAtUs: _, ...whole } = options;
+  const rest: RunOptions = {
+    ...whole,
+    // The same seed would repeat the faults that the run has already had.
+    seed: String(BigInt.asUintN(64, BigInt(options.seed) + 1n)),
+    runTimeUs: options.runTimeUs - ranUs,
+    caseOverrides: { ...options.caseOverrides, ledgerAgeUs: ledgerAgeUs + ranUs },
+  };
+  return [{ purpose: FROM_REACHED_AGE, command: replayCommand(rest, FILES.plan) }];
 }
 
 /** A simulated run on the version of the issue, if the quota has cancelled a verification. */

@@ -32,6 +32,7 @@ import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeGaps, hasLostTrace } from './compose-gaps.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
+import { fromReachedAge } from './compose-ledger.ts';
 import {
   comparedResults,
   composeMemory,
@@ -60,7 +61,11 @@ function nextCommands(input: ReportInput, replay: string, hasFailure: boolean): 
   // Only the program that defined such a case can run it again.
   if (isInProgram(input.options.case)) return [];
   const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
-  return [...folderCommands(input, hasFailure), again];
+  return [
+    ...folderCommands(input, hasFailure),
+    ...fromReachedAge(input.options, input.result),
+    again,
+  ];
 }
 
 /** Log lines shown before and after the first violation; virtual µs. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type MutantRecipe, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { DEFECT_EVIDENCE, QUICK_DEFECTS } from '../../testing/defect-evidence.ts';
+import { DEFECT_EVIDENCE, QUICK_DEFECTS, WITHOUT_CAUSE } from '../../testing/defect-evidence.ts';
 import { reportInMemory, retracedInMemory } from '../../testing/failure-in-memory.ts';
 import { checkScript } from '../../testing/ledger-notation.ts';
 import { resolveOptions } from '../settings/options.ts';
@@ -44,6 +44,16 @@ function drawnTwice(sequence: RunReport['sequence']): string[] {
   return drawn.filter((event, at) => drawn.indexOf(event) !== at);
 }
 
+/** Whether the event on which the diagram opens spans the time of the step that the page names. */
+function opensOnItsStep({ headline, sequence, firstViolation }: RunReport): boolean {
+  const opened = sequence?.events.find(({ violating }) => violating);
+  const ofSuspect = headline?.suspect && headline.evidence?.statement?.beganUs;
+  const stepUs = ofSuspect || (headline?.stepAtUs ?? firstViolation?.atUs);
+  if (opened === undefined || stepUs === undefined) return false;
+  const untilUs = ('to' in opened && opened.response?.atUs) || opened.atUs;
+  return opened.atUs <= stepUs && stepUs <= untilUs;
+}
+
 test('a transaction that commits below its own read is drawn once, with both roles', async () => {
   const settings = { runTimeUs: 1e6, nemeses: [], concurrency: 1, bugs: ['txn.commitsAtStart'] };
   const options = resolveOptions('list-append', settings, () => '1');
@@ -62,9 +72,12 @@ test('the evidence of every recipe is specified', () => {
 });
 
 test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
-  'the evidence of %s names its component, and only its keys and transactions',
+  'the page of %s opens on its faulty step, with only its keys and transactions',
   async (bug, recipe) => {
-    const { headline, sequence, retraced } = await reportOf(recipe);
+    const report = await reportOf(recipe);
+    const { headline, sequence, retraced } = report;
+    expect(headline?.evidence?.kind === 'symptom').toBe(bug in WITHOUT_CAUSE);
+    expect(opensOnItsStep(report)).toBe(true);
     const { component, keys = [], transactions = [] } = headline?.evidence ?? {};
     const says = DEFECT_EVIDENCE[bug]?.[3] ?? '';
     // A suspect is followed by the operations of the symptom.
@@ -94,6 +107,8 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     expect([...traced].sort()).toEqual(names);
     // Without a transaction, no statement could show the keys.
     if (transactions.length === 0) return;
+    // This defect returns another row than the one that it should have locked.
+    if (bug === 'sql.limitBeforeOrder') return;
     const used = JSON.stringify([
       retraced.rows,
       retraced.steps.map(({ sql, answer }) => [sql, answer]),

@@ -1,6 +1,6 @@
 import { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import { runCheck } from '../../checker/check.ts';
-import { compose, type HistoryChecker } from '../../checker/checker.ts';
+import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
 import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
@@ -24,9 +24,14 @@ import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { LogSample } from '../store/log-sample.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
-import { latestReport } from '../store/run-status.ts';
+import { latestReport, plannedIn } from '../store/run-status.ts';
 import { StoreError } from '../store/store-error.ts';
 import { loadDefinitions } from './load-definitions.ts';
+
+const PROCESS_DIED = 'the process died before the run ended';
+const LEFT_OPEN =
+  'the run was killed, so only its stored history was checked; that leaves open what the ' +
+  'final reads and audits show, such as a lost write or a cluster that does not recover';
 
 /** The log files survive, but the virtual times of their lines were lost with the process. */
 const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => windowOf([], 0) };
@@ -44,14 +49,49 @@ export function isConclusive(checker: HistoryChecker, options: RunOptions): bool
  * folder. Returns undefined if there is none.
  */
 export async function checkPartialRun(folder: RunFolder): Promise<RunReport | undefined> {
-  const { options: recorded, versions } = folder.readRecord();
-  const { options, kind } = await loadDefinitions(recorded);
-  const workload = caseFor(options, kind);
-  if (!isConclusive(workload.checker(), options)) return undefined;
-  const result = await checkHistory(folder, workload, options);
+  const loaded = await loadDefinitions(folder.readRecord().options);
+  const workload = caseFor(loaded.options, loaded.kind);
+  if (!isConclusive(workload.checker(), loaded.options)) return undefined;
+  const result = await checkHistory(folder, workload, loaded.options, PROCESS_DIED);
   if (compose(result.checks).verdict !== 'invalid') return undefined;
-  const plan = planUntil(options, result.simulatedUs);
+  return saveResult(folder, loaded.options, workload, result);
+}
+
+/**
+ * Gives a killed run on real servers the verdict of its stored history. What its latest report has
+ * found stays, also if only the servers' logs or exits have shown it.
+ */
+export async function concludeKilledRun(folder: RunFolder): Promise<RunReport> {
+  const { options, kind } = await loadDefinitions(folder.readRecord().options);
+  const workload = caseFor(options, kind);
+  const result = await checkHistory(folder, workload, options, LEFT_OPEN);
+  const latest = latestReport(folder);
+  if (latest === undefined) return saveResult(folder, options, workload, result);
+  const { nodes, phases, faults, contract = result.contract } = latest;
+  const violated = latest.checks.filter(({ verdict }) => verdict === 'invalid') as CheckResult[];
+  const others = result.checks.filter(({ name }) => !violated.some((one) => one.name === name));
+  return saveResult(folder, options, workload, {
+    ...result,
+    nodes,
+    phases,
+    faults,
+    ...(contract && { contract }),
+    planStartUs: phases[0]?.untilUs ?? 0,
+    checks: [...others, ...violated],
+  });
+}
+
+async function saveResult(
+  folder: RunFolder,
+  options: RunOptions,
+  workload: ReturnType<typeof caseFor>,
+  result: Omit<PhasesResult, 'plan'>,
+): Promise<RunReport> {
+  const { options: recorded, versions } = folder.readRecord();
   const { isSimulated, product } = targetOf(options);
+  const latest = latestReport(folder);
+  // Only open servers tell which faults can aim at them, so their plan is not generated again.
+  const plan = isSimulated ? planUntil(options, result.simulatedUs) : plannedIn(latest);
   const report = await composeReport({
     options,
     result: { ...result, plan },
@@ -60,7 +100,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
     logs: NO_LOGS,
     wallSeconds: 0,
     peakMemoryBytes: 0,
-    version: latestReport(folder)?.summary.profile ?? (isSimulated ? options.profile : product),
+    version: latest?.summary.profile ?? (isSimulated ? options.profile : product),
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
@@ -103,6 +143,7 @@ async function checkHistory(
   folder: RunFolder,
   workload: ReturnType<typeof caseFor>,
   { runTimeUs, expectedFindings, memory }: RunOptions,
+  abortReason: string,
 ): Promise<Omit<PhasesResult, 'plan'>> {
   const checker = new GuardedChecker(workload.checker(), workload.name);
   const timestamps = workload.keys && new TimestampChecker(workload.keys);
@@ -140,7 +181,7 @@ async function checkHistory(
     breaches: quota.breaches,
     contract: quota.summary(undefined),
     checks: [
-      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'the process died before the run ended' }),
+      runCheck(COMPLETE_CHECK, { phases: 0, abortReason }),
       // The faults were not recorded, so only a violation can be trusted.
       ...[...quota.results(), ...catalogue.judge([])].filter(
         ({ verdict }) => verdict === 'invalid',

@@ -84,7 +84,7 @@ describe('progress', () => {
 
   test('without a terminal is a plain line every few seconds', () => {
     expect(printed(false)).toEqual([
-      'safety   0:41:40 of 1:06:40 62 % · 3 s left · 1,234 ok, 0 fail, 0 info · 0 verified · ' +
+      'safety   0:41:40 of 1:06:40 62 % · 6 s left · 1,234 ok, 0 fail, 0 info · 0 verified · ' +
         '3 faults · 500,000 events/s · 500×\n',
       'a word\n',
     ]);
@@ -98,13 +98,20 @@ describe('progress', () => {
     expect(lines.at(-1)).toBe('\r\u001b[2K');
   });
 
-  test('shows only the time once the phase with faults is over', () => {
+  test('counts the final checks in its estimate, and says so once they exceed it', () => {
     const lines: string[] = [];
     let ms = 0;
     const progress = progressOn({ write: (text) => lines.push(text) }, () => ms);
-    ms = 5000;
-    progress.update({ ...state(4100), phase: 'liveness' });
-    expect(lines.join()).toMatch(/^liveness 1:08:20 · 1,234 ok/);
+    const at = (nowMs: number, now: RunState): string | undefined => {
+      ms = nowMs;
+      progress.update(now);
+      return lines.at(-1);
+    };
+    at(4000, state(1));
+    expect(at(9000, state(2000.5))).toContain(' · 17 s left · ');
+    const final = { ...state(4100), phase: 'liveness' } as const;
+    expect(at(14_000, final)).toMatch(/^liveness 1:08:20 · about 12 s left · /);
+    expect(at(34_000, final)).toContain(' · final checks for 20 s so far · ');
   });
 
   test('never wraps: parts that do not fit are left out, the last one first', () => {

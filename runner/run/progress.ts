@@ -17,6 +17,12 @@ const BETWEEN = ' · ';
 /** Columns that the full line needs to reach its faults. */
 const WIDE = 150;
 
+/**
+ * The final checks of a simulation read its table about this many times as long as its setup took
+ * to load and verify it. Measured on ledgers with an age of hours.
+ */
+const FINAL_CHECKS_PER_SETUP = 3;
+
 /** Where progress is printed: standard error, or a mock. */
 export interface ProgressStream {
   readonly isTTY?: boolean;
@@ -67,6 +73,7 @@ export function progressOn(
   let last = { ms: beganMs, events: 0, nowUs: 0 };
   /** When the safety phase was first seen, and where it was then. */
   let first: { readonly ms: number; readonly nowUs: number } | undefined;
+  let finalFromMs: number | undefined;
   return {
     update(state) {
       for (const violation of state.violations.slice(printed)) {
@@ -75,6 +82,7 @@ export function progressOn(
       }
       const ms = now();
       if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
+      if (state.phase === 'liveness') finalFromMs ??= ms;
       if (ms - last.ms < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
       const seconds = (ms - last.ms) / 1000;
       const rates = {
@@ -82,6 +90,9 @@ export function progressOn(
         speed: (state.nowUs - last.nowUs) / 1e6 / seconds,
         meanSpeed: first === undefined ? 0 : (state.nowUs - first.nowUs) / 1e3 / (ms - first.ms),
         wallLeftMs: wallLimitMs - (ms - (first?.ms ?? ms)),
+        finalChecksMs:
+          state.events === 0 ? 0 : FINAL_CHECKS_PER_SETUP * ((first?.ms ?? ms) - beganMs),
+        inFinalChecksMs: finalFromMs === undefined ? undefined : ms - finalFromMs,
       };
       const isNarrow = isTerminal && (stream.columns || WIDE) < WIDE;
       const parts = isNarrow ? describeBriefly(state, rates) : describe(state, rates);
@@ -116,6 +127,10 @@ interface Rates {
   readonly meanSpeed: number;
   /** Until the wall time limit; infinite without one. */
   readonly wallLeftMs: number;
+  /** The estimated wall time of the final checks; 0 on real servers, which decide that. */
+  readonly finalChecksMs: number;
+  /** How long they have run; undefined before them. */
+  readonly inFinalChecksMs: number | undefined;
 }
 
 function describe(state: RunState, rates: Rates): string[] {
@@ -123,7 +138,7 @@ function describe(state: RunState, rates: Rates): string[] {
   const { ok, fail, info } = tally.operations;
   return [
     `${state.phase.padEnd(8)} ${position(state)}`,
-    ...timeLeft(state, rates).map((time) => `${time} left`),
+    ...timeLeft(state, rates),
     ...findings(state),
     `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
     `${tally.verifications.ok} verified`,
@@ -155,7 +170,7 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
     violations.length > 0 && '✗ invalid',
     isVerified && !violated.some(isOfMoney) && 'money ✓',
     breaches > 0 && `${panics} in ${counted(breaches, 'breach')}`,
-    ...timeLeft(state, rates).map((time) => `${time} left`),
+    ...timeLeft(state, rates),
     `${count(ok + fail + info)} ops`,
     counted(state.faults.acted, 'fault'),
     spilled + cancelled > 0 && `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
@@ -176,14 +191,26 @@ function findings({ violations, breaches, findings = 0 }: RunState): string[] {
   ];
 }
 
-/** Wall time until the end of the phase with faults. */
-function timeLeft(state: RunState, { meanSpeed, wallLeftMs }: Rates): string[] {
+/** Wall time until the verdict, as far as it can be estimated. */
+function timeLeft(state: RunState, rates: Rates): string[] {
+  const { meanSpeed, wallLeftMs, finalChecksMs, inFinalChecksMs } = rates;
+  if (inFinalChecksMs !== undefined) {
+    const leftMs = finalChecksMs - inFinalChecksMs;
+    return leftMs > 0
+      ? [`about ${span(1000 * leftMs)} left`]
+      : [`final checks for ${span(1000 * inFinalChecksMs)} so far`];
+  }
   const { nowUs, safety } = state;
   if (safety === undefined || nowUs >= safety.untilUs) return [];
   const isKnown = meanSpeed > 0 && !hasNoEnd(state);
   const byRunTimeUs = isKnown ? (safety.untilUs - nowUs) / meanSpeed : Number.POSITIVE_INFINITY;
-  const leftUs = Math.max(0, Math.min(byRunTimeUs, wallLeftMs * 1000));
-  return Number.isFinite(leftUs) && leftUs > 0 ? [span(leftUs)] : [];
+  const loadUs = Math.max(0, Math.min(byRunTimeUs, wallLeftMs * 1000));
+  if (!Number.isFinite(loadUs) || loadUs === 0) return [];
+  return [
+    state.events === 0
+      ? `${span(loadUs)} until the final checks`
+      : `${span(loadUs + 1000 * finalChecksMs)} left`,
+  ];
 }
 
 function hasNoEnd({ safety }: RunState): boolean {

@@ -1,16 +1,21 @@
 import { counted } from '../../base/counted.ts';
+import { ifPossible } from '../../base/if-possible.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { type Observer, UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { safetyLengthUs } from '../settings/run-length.ts';
 import { assemble } from '../simulation/assemble.ts';
+import { readHistory } from '../store/history-files.ts';
 import type { RunFolder } from '../store/run-folder.ts';
-import { whyUnfinished } from '../store/run-status.ts';
+import { latestReport, whyUnfinished } from '../store/run-status.ts';
 import {
   describeTraceChange,
   readStoredRun,
@@ -22,6 +27,7 @@ import { drain } from './drain.ts';
 import { HistoryComparison } from './history-comparison.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
+import { ReplayedFiles } from './replayed-files.ts';
 import { type Recurrence, recurrenceOf, rerun, stopReasonOf } from './rerun.ts';
 
 /** Output of `replay --json`. */
@@ -54,6 +60,8 @@ export interface ReplayResult extends Omit<ReplayAnswer, 'schema' | 'interrupted
   readonly original: RunSummary;
   /** What was not compared, and changes since the original run that may explain a difference. */
   readonly warnings: readonly string[];
+  /** Of a killed run: its new result, which is now in its folder. */
+  readonly saved?: RunReport;
 }
 
 /** Hint for the author of a case. */
@@ -61,14 +69,15 @@ const NOT_BY_SEED =
   'if you changed nothing, the case may use Date.now(), Math.random() or a file instead of `random`';
 
 export function replayAnswer(result: ReplayResult, interrupted: boolean): ReplayAnswer {
-  const { original: _, warnings: __, ...answer } = result;
+  const { original: _, warnings: __, saved: ___, ...answer } = result;
   return { schema: 'wavetank.replay/1', ...answer, interrupted };
 }
 
 /**
  * Runs a saved run again, in memory, and compares the traces, histories and verdicts. A run that
- * did not finish is compared up to its latest report. For a run of another trace version, only the
- * outcomes are compared. Throws a `UsageError` for a run that saved no result.
+ * did not finish is compared up to its latest report, and a killed one gets the verdict. For a run
+ * of another trace version, only the outcomes are compared.
+ * Throws a `UsageError` for a run that saved no result.
  */
 export async function replay(
   folder: RunFolder,
@@ -82,8 +91,9 @@ export async function replay(
   }
   const saved = { ...stored, summary: original };
   const unfinished = whyUnfinished(stored);
-  if (unfinished !== undefined) progress.say(`${unfinished}: repeating it up to its latest report`);
-  if (traceChange === undefined) return replayTrace(folder, saved, progress, stopping);
+  if (unfinished !== undefined) progress.say(`${unfinished}: repeating the part that ran`);
+  const repeated = stored.state === 'killed' ? replayKilled : replayTrace;
+  if (traceChange === undefined) return repeated(folder, saved, progress, stopping);
   progress.say(describeTraceChange(traceChange));
   const { hash, events, reproduced, verdict, outcome } = await rerun(saved, progress, stopping);
   const same = hash === original.hash && reproduced;
@@ -99,16 +109,18 @@ async function replayTrace(
   saved: SavedRun,
   progress: Progress,
   stopping: () => boolean,
+  files?: ReplayedFiles,
 ): Promise<ReplayResult> {
   const { summary: original } = saved;
   const history = new HistoryComparison(folder.path);
-  const { hash, events, checks, checkpoints } = await repeat(saved, history, progress, stopping);
-  const { reproduced, verdict, outcome } = recurrenceOf(original, checks);
+  const watch = { history, progress, stopping, files: files?.observer };
+  const { hash, events, input, result } = await repeat(saved, watch);
+  const { reproduced, verdict, outcome } = recurrenceOf(original, result.checks);
   // A verdict that was recovered from a history has no hash.
   const hasDiverged = hash !== original.hash && original.hash !== '';
   const change =
     history.difference ||
-    (hasDiverged ? describeDivergence(folder.readCheckpoints(), checkpoints) : '');
+    (hasDiverged ? describeDivergence(folder.readCheckpoints(), input.cluster.checkpoints) : '');
   const wasUndecided = saved.state !== 'finished' && saved.verdict === 'unknown';
   const same = change === '' && (reproduced || wasUndecided);
   const hint = isForeign(saved.options.case) ? `; ${NOT_BY_SEED}` : '';
@@ -119,16 +131,43 @@ async function replayTrace(
       `the saved history has only ${counted(history.compared, 'operation')} to compare`,
     );
   }
-  return { same, verdict, outcome, original, hash, events, difference, warnings };
+  const report = same && !stopping() ? await files?.save(saved.options, input, result) : undefined;
+  const answer = { same, verdict, outcome, original, hash, events, difference, warnings };
+  return { ...answer, ...(report && { saved: report }) };
+}
+
+async function replayKilled(
+  folder: RunFolder,
+  saved: SavedRun,
+  progress: Progress,
+  stopping: () => boolean,
+): Promise<ReplayResult> {
+  const whole = { ...saved, options: await withWholeHistory(folder, saved.options) };
+  const files = ifPossible(() => new ReplayedFiles(folder));
+  if (files === undefined) progress.say('warning: its folder is read-only, so no verdict is saved');
+  return replayTrace(folder, whole, progress, stopping, files).finally(() => files?.discard());
+}
+
+/** The history is written more often than the report, and may have a violation after that. */
+async function withWholeHistory(folder: RunFolder, options: RunOptions): Promise<RunOptions> {
+  const safety = latestReport(folder)?.phases.at(-1);
+  if (options.stopAtUs === undefined || safety?.name !== 'safety') return options;
+  let lastUs = 0;
+  for await (const { completedAtUs } of readHistory(folder.path)) lastUs = completedAtUs;
+  const stopAtUs = Math.max(options.stopAtUs, lastUs - safety.fromUs);
+  const planned = folder.readRecord().options;
+  return stopAtUs < safetyLengthUs(planned) ? { ...options, stopAtUs } : planned;
+}
+
+interface ReplayWatch {
+  readonly history: HistoryComparison;
+  readonly progress: Progress;
+  readonly files: Observer | undefined;
+  stopping(): boolean;
 }
 
 /** An unfinished run is healed and checked, but its hash is taken where the saved one was. */
-async function repeat(
-  saved: SavedRun,
-  history: HistoryComparison,
-  progress: Progress,
-  stopping: () => boolean,
-) {
+async function repeat(saved: SavedRun, { history, progress, files, stopping }: ReplayWatch) {
   const untilUs = Math.round(saved.summary.simulatedSeconds * SECOND_US);
   const isAborted = saved.summary.aborted === true;
   let reachedUs = 0;
@@ -137,11 +176,14 @@ async function repeat(
     ...UNWATCHED,
     operation(op) {
       if (atReport === undefined) history.add(op);
+      files?.operation(op);
     },
+    ...(files && { log: (line) => files.log(line) }),
     step(state) {
       progress.update(state);
       reachedUs = state.nowUs;
       if (saved.state !== 'finished' && reachedUs >= untilUs) atReport ??= state.resultSoFar();
+      void files?.step(state);
       return history.compareIfDue();
     },
     stopping: () => (isAborted && reachedUs >= untilUs) || stopping(),
@@ -152,7 +194,7 @@ async function repeat(
   await history.close();
   progress.done();
   const { hash, events } = atReport ?? result;
-  return { hash, events, checks: result.checks, checkpoints: input.cluster.checkpoints };
+  return { hash, events, input, result };
 }
 
 function warningsOf(then: { readonly wavetank: string; readonly node: string }): string[] {

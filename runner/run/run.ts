@@ -34,7 +34,7 @@ import { RunObserver } from './run-observer.ts';
  *    and `inject.ts` executes the plan. Nothing up to here uses files or wall time.
  * 4. `run-observer.ts` saves the history and the logs during the run, and ends it on wall time or
  *    when resources run short. This file saves the report; `run-folder.ts` has the layout.
- * 5. `replay.ts` repeats a run without saving anything, and compares the two.
+ * 5. `replay.ts` repeats a run, and compares the two. It saves only the verdict of a killed one.
  */
 
 /** A run on Node: its options, its folder and its listeners. */

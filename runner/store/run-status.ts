@@ -98,22 +98,26 @@ export function latestReport(folder: RunFolder): RunReport | undefined {
 }
 
 /** The options and the faults that repeat a run up to its latest report. */
-function reachOf(
-  options: RunOptions,
-  { summary, phases, plan }: RunReport,
-): Pick<RunStatus, 'options' | 'planSoFar'> {
+function reachOf(options: RunOptions, report: RunReport): Pick<RunStatus, 'options' | 'planSoFar'> {
+  const { summary, phases } = report;
   if (!targetOf(options).isSimulated) return { options };
   const { fromUs = 0, untilUs = 0 } = phases.find(({ name }) => name === 'safety') ?? {};
   const { endedEarly } = summary;
   const lengthUs = endedEarly ? Math.round(endedEarly.atSeconds * SECOND_US) : untilUs - fromUs;
   if (lengthUs >= options.runTimeUs) return { options };
-  const faults = plan.map((fault) => ({
+  return {
+    options: { ...options, stopAtUs: Math.max(SHORTEST_RUN_US, lengthUs) },
+    ...(isOpenEnded(options) && { planSoFar: plannedIn(report) }),
+  };
+}
+
+/** The plan of a report, with its times counted from the start of the safety phase again. */
+export function plannedIn(report: RunReport | undefined): FaultPlan {
+  const { fromUs = 0 } = report?.phases.find(({ name }) => name === 'safety') ?? {};
+  const faults = (report?.plan ?? []).map((fault) => ({
     ...fault,
     atUs: fault.atUs - fromUs,
     untilUs: fault.untilUs - fromUs,
   }));
-  return {
-    options: { ...options, stopAtUs: Math.max(SHORTEST_RUN_US, lengthUs) },
-    ...(isOpenEnded(options) && { planSoFar: { faults } }),
-  };
+  return { faults };
 }

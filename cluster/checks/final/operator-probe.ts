@@ -10,6 +10,7 @@ import {
   claimedLeadersOf,
   leaderOf,
   pdLeaderOf,
+  type Replicas,
   regionsOf,
 } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
@@ -83,7 +84,23 @@ function* operate(
     peer.store.pd.reportRegion(peer);
   }
   yield* sleep(client.process, OPERATOR_US);
-  return refusal ?? 'it was started';
+  if (refusal === undefined) return 'it was started';
+  return [refusal, ...new Set([key, nextKey].flatMap((one) => emptyPeersAt(cluster, one)))].join(
+    '; ',
+  );
+}
+
+/** PD says only that a peer is abnormal, and not which one or why. */
+function emptyPeersAt(cluster: AuditedCluster, key: Key): string[] {
+  const replicas = replicasAt(cluster, key);
+  if (replicas === undefined) return [];
+  const { id, peers } = replicas[0].storage.region;
+  return peers
+    .filter((peer) => !replicas.some(({ storage }) => storage.peer === peer.id && storage.applied))
+    .map(({ role, store }) => {
+      const node = cluster.invariants.nameOf(store);
+      return `the ${role} of region ${id} on ${node} has received no snapshot`;
+    });
 }
 
 /** Has the leaders of regions with an operator report now, instead of within a minute. */
@@ -93,9 +110,11 @@ export function expediteOperators(cluster: AuditedCluster): void {
   }
 }
 
+function replicasAt(cluster: AuditedCluster, key: Key): Replicas | undefined {
+  return regionsOf(cluster).current.find(([{ storage }]) => contains(storage.region, key.encoded));
+}
+
 function leaderAt(cluster: AuditedCluster, key: Key): Peer | undefined {
-  const replicas = regionsOf(cluster).current.find(([{ storage }]) =>
-    contains(storage.region, key.encoded),
-  );
+  const replicas = replicasAt(cluster, key);
   return replicas && leaderOf(replicas);
 }

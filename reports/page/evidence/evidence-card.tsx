@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { hasTimestampLine } from '../../drawing/timestamp-line.ts';
+import type { RowsAsRead } from '../../model/retraced.ts';
+import { ruledOut, whereToLook } from '../../ruled-out.ts';
 import { COMPONENT_NAMES } from '../../text/evidence-text.ts';
 import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
@@ -16,6 +18,7 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
   const { kind, expected, observed, note, nodes = [], region, keys = [], subRule } = evidence;
   const isOnCard = report.contract?.findings.some((finding) => finding.observed === observed);
   if (isOnCard && transactions.length === 0) return null;
+  const { asRead } = report.retraced ?? {};
   const places = [...nodes, ...(region === undefined ? [] : [`region ${region}`])];
   const terms: (Term | false)[] = [
     ['expected', <span class="expected">{short(expected)}</span>],
@@ -39,10 +42,11 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
   ));
   return (
     <Card id="finding" title={titleOf(evidence)}>
-      {kind === 'symptom' && <p class="soft">The faulty step itself was not observed.</p>}
       {kind === 'suspect' && <p class="soft">Its link to the failure is not proven.</p>}
       <Terms class="facts" terms={terms.filter((term) => term !== false)} />
       {roles.length > 0 && <ul>{roles}</ul>}
+      {asRead && <DataAsRead {...asRead} />}
+      {kind === 'symptom' && report.headline?.symptom === undefined && <UnknownCause {...report} />}
       {report.sequence?.lanes.some(({ name }) => name === 'auditor') && (
         <p class="soft">
           The auditor is Wavetank’s own client. After the workload it tries rare transactions on
@@ -50,6 +54,34 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
         </p>
       )}
     </Card>
+  );
+}
+
+function DataAsRead({ reader, rows }: RowsAsRead): JSX.Element {
+  const items = rows.map(({ name, row, writer }) => (
+    <li key={name}>
+      <code>{short(name)}</code> {row === '' ? 'no row' : short(row)}{' '}
+      <span class="soft">by {writer}</span>
+    </li>
+  ));
+  return (
+    <>
+      <h3>The data as {reader} read it</h3>
+      <ul id="as-read">{items}</ul>
+    </>
+  );
+}
+
+function UnknownCause(report: Run['report']): JSX.Element {
+  const excluded = ruledOut(report);
+  return (
+    <div id="unknown-cause" class="soft">
+      <p>
+        The faulty step itself was not observed.
+        {excluded.length > 0 && ` Ruled out: ${excluded.join('; ')}.`}
+      </p>
+      <p>Look next at {whereToLook(report)}.</p>
+    </div>
   );
 }
 

@@ -11,7 +11,7 @@ import { type Columns, Table, textColumns } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { View } from '../time/view.ts';
 import { ActionName, percent } from './actions.tsx';
-import { StatementChart } from './statement-chart.tsx';
+import { isLeftOnDisk, StatementChart } from './statement-chart.tsx';
 import { Trackers } from './trackers.tsx';
 
 interface CloseUpProps {
@@ -30,7 +30,9 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
   const { node, connection, beganUs, endedUs, maxConsumed, quota, peak, answers, logs } = worst;
   const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota of ${bytes(quota)}` : '';
   const amount = worst.isLeft
-    ? `${bytes(maxConsumed || worst.maxDisk)} not released`
+    ? isLeftOnDisk(worst)
+      ? `${bytes(worst.maxDisk)} left on disk`
+      : `${bytes(maxConsumed)} not released`
     : bytes(maxConsumed) + part;
   const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
   const lines = logs.map(({ line }) => (
@@ -49,7 +51,9 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
         <Table class="answers" columns={RESULT_COLUMNS} rows={[answers]} />
       )}
       <div class="pair">
-        {peak !== undefined && <Trackers peak={peak} isLeft={worst.isLeft} />}
+        {peak !== undefined && !isLeftOnDisk(worst) && (
+          <Trackers peak={peak} isLeft={worst.isLeft} />
+        )}
         {worst.actions.length > 0 && actionTable(worst, view)}
       </div>
       <pre>{worst.sql.trim()}</pre>
@@ -78,7 +82,9 @@ const RESULT_COLUMNS: Columns<readonly string[]> = [
   ['without a quota', '', ([, unlimited]) => unlimited],
 ];
 
-function endOf({ errorCode, errorText, maxDisk, isLeft, actions }: WorstStatement): string {
+function endOf(worst: WorstStatement): string {
+  const { errorCode, errorText, maxDisk, isLeft, actions } = worst;
+  if (isLeftOnDisk(worst)) return 'it ended without removing its temporary file';
   const disk = maxDisk > 0 ? `it spilled ${bytes(maxDisk)} to disk; ` : '';
   if (isLeft) return `${disk}it ended without releasing this memory`;
   if (errorText === undefined) return `${disk}it succeeded`;

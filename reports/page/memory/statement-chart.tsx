@@ -19,8 +19,10 @@ const FAR_ABOVE = 20;
 export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
-  const { actions, quota, maxConsumed } = worst;
-  const hasQuota = quota > 0 && quota <= maxConsumed * FAR_ABOVE;
+  const { actions, quota } = worst;
+  const isOfDisk = isLeftOnDisk(worst);
+  const maxConsumed = isOfDisk ? worst.maxDisk : worst.maxConsumed;
+  const hasQuota = !isOfDisk && quota > 0 && quota <= maxConsumed * FAR_ABOVE;
   const most = Math.max(
     1,
     hasQuota ? quota : 0,
@@ -48,7 +50,11 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
         {bar(0, allowed, 'var(--blue)')}
         {bar(allowed, maxConsumed, 'var(--vermilion)')}
         {text(bytes(maxConsumed), BAR_X + BAR_WIDTH / 2, y(maxConsumed) - 6, 'middle', '')}
-        {text(worst.isLeft ? 'not released' : 'peak', BAR_X + BAR_WIDTH / 2, HEIGHT - 6)}
+        {text(
+          isOfDisk ? 'left on disk' : worst.isLeft ? 'not released' : 'peak',
+          BAR_X + BAR_WIDTH / 2,
+          HEIGHT - 6,
+        )}
         {hasQuota && [
           <line x1={BAR_X - 6} x2={width} y1={y(quota)} y2={y(quota)} class="quota" />,
           text('quota', BAR_X - 10, y(quota) - 2, 'end', ''),
@@ -59,6 +65,11 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
       </svg>
     </div>
   );
+}
+
+/** Whether the statement has leaked only temporary files. */
+export function isLeftOnDisk({ isLeft, maxConsumed }: WorstStatement): boolean {
+  return isLeft && maxConsumed === 0;
 }
 
 const LABEL = 'peak memory against the quota, and memory at each action';

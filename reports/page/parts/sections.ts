@@ -7,6 +7,13 @@ export type SectionLink = readonly [id: string, label: string];
 /** Id of the section that the reader is in. */
 export const CURRENT_SECTION = new Observable('');
 
+/** The sections that can be folded, and whether each is now. */
+export const FOLDED = new Observable<Readonly<Record<string, boolean>>>({});
+
+export function fold(id: string, isFolded: boolean): void {
+  if (id in FOLDED.value) FOLDED.set({ ...FOLDED.value, [id]: isFolded });
+}
+
 /** A section becomes current when its top is this close to the top of the window, in pixels. */
 const READING_LINE = 160;
 
@@ -27,10 +34,13 @@ export function trackSections(sections: readonly SectionLink[]): () => void {
   return () => removeEventListener('scroll', update);
 }
 
-/** Scrolls to a section, and moves the keyboard focus there. */
+/** Unfolds a section, scrolls to it, and moves the keyboard focus there. */
 export function goToSection(id: string): void {
   const section = document.getElementById(id);
   if (section === null) return;
+  fold(id, false);
+  // Rendering comes later, but the page must be long enough to scroll, and its fields focusable.
+  section.classList.remove('folded');
   section.tabIndex = -1;
   section.focus({ preventScroll: true });
   section.scrollIntoView();

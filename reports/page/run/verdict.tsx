@@ -9,7 +9,7 @@ import { warningsOf } from '../../run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
 import { targetName } from '../../target-name.ts';
 import { lengthOfRun } from '../../target-wording.ts';
-import { faultsAround } from '../../text/plan-outcome.ts';
+import { earlierStepOf, faultsAtCause } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
 import { asSentence, short, violatedOrNot } from '../../wording.ts';
 import { Advice } from '../parts/advice.tsx';
@@ -31,6 +31,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const worst = describeLead(harmsOf(summary.violations ?? []));
   const { harms, relation } = leadOfRun(summary);
   const { symptom = '' } = headline ?? {};
+  const stepAtUs = earlierStepOf(report);
   const isSymptomUnsaid = symptom !== '' && !harms.some((one) => one.sentence.startsWith(symptom));
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
@@ -59,8 +60,9 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
         {headline?.suspect !== undefined && <p>Suspect: {short(headline.suspect)}.</p>}
         {first !== undefined && (
           <p>
-            First seen at <TimeLink view={view} atUs={first.atUs} />.{' '}
-            {faultsAround(faults, first.atUs, first.beganUs)}
+            First seen at <TimeLink view={view} atUs={first.atUs} />
+            {stepAtUs !== undefined && [', caused at ', <TimeLink view={view} atUs={stepAtUs} />]}.{' '}
+            {faultsAtCause(faults, first, stepAtUs)}
           </p>
         )}
         {isKnownIssue(report) ? (

@@ -12,6 +12,8 @@ import type { NamedTrace, OperationTrace } from './recorder.ts';
 /** Operations that the evidence does not name are audited this long before the violation; µs. */
 const AUDITED_US = 300_000_000;
 const KEYS_SHOWN = 4;
+/** Operations of the symptom that are drawn beside the faulty one. */
+const OTHERS_SHOWN = 2;
 const SUSPECTS_KEPT = 200;
 
 /** Roles of an operation that the check did not name. */
@@ -37,9 +39,13 @@ export class CauseFinder {
     private readonly atUs: number,
   ) {}
 
-  completed(op: Op, trace: OperationTrace): void {
+  /** @param hasStatement whether it has sent the statement of the evidence */
+  completed(op: Op, trace: OperationTrace, hasStatement: boolean): void {
     const { transactions = [], component } = this.evidence;
-    const known = transactions.find((one) => one.op === op.index);
+    const isOnlyLead = hasStatement && transactions.length === 0;
+    const known =
+      transactions.find((one) => one.op === op.index) ??
+      (isOnlyLead ? involved(op, 'ran the statement of the symptom') : undefined);
     const examine = (): Found | undefined => {
       const violation = this.audit.check(trace.statements, known ?? involved(op, UNLINKED));
       return violation && { violation, trace, op };
@@ -58,14 +64,19 @@ export class CauseFinder {
     const own = diagnosisOf(this.cause);
     const { keys = [], transactions: culprits = [] } = own.evidence;
     const { transactions = [], rows } = this.evidence;
-    const isOther = ({ name }: { readonly name: string }): boolean => name !== culprits[0]?.name;
+    const others = traces.filter(({ name }) => name !== culprits[0]?.name);
+    const onKey = others.filter((trace) => keysIn(trace).some((key) => keys.includes(key)));
+    // A symptom may have many instances, and the faulty step explains the one on its key.
+    const shown = (onKey.length > 0 ? onKey : others).slice(0, OTHERS_SHOWN);
+    const isShown = ({ name }: { readonly name: string }): boolean =>
+      shown.some((trace) => trace.name === name);
     const evidence = {
       ...own.evidence,
       keys: keys.length > 0 ? keys : (this.evidence.keys ?? []),
-      transactions: [...culprits, ...transactions.filter(isOther)],
+      transactions: [...culprits, ...transactions.filter(isShown)],
       ...(rows && { rows }),
     };
-    return { ...own, evidence, traces: [...own.traces, ...traces.filter(isOther)] };
+    return { ...own, evidence, traces: [...own.traces, ...shown] };
   }
 
   /** The headline stays the symptom, so its operations are drawn beside the suspect. */
@@ -87,10 +98,11 @@ export class CauseFinder {
 }
 
 function diagnosisOf({ violation, trace }: Found): TracedCause {
-  const { rule, message, evidence } = violation;
+  const { rule, atUs, message, evidence } = violation;
   const { keys = [], transactions = [] } = evidence;
   return {
     sentence: render(message, evidence),
+    atUs,
     evidence: { ...evidence, subRule: rule, keys: keys.slice(0, KEYS_SHOWN) },
     traces: transactions.map(({ name }) => ({ ...trace, name })),
   };

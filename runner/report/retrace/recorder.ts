@@ -151,6 +151,11 @@ export class Recorder implements TrafficListener {
     return trace;
   }
 
+  /** Whether an operation has sent the statement that the evidence names. */
+  hasSubject({ statements }: OperationTrace): boolean {
+    return this.subject !== undefined && statements.includes(this.subject);
+  }
+
   /** The latest operations of a client that sent statements, oldest first. */
   latestOf(client: number): readonly OperationTrace[] {
     return this.byClient.get(client) ?? [];

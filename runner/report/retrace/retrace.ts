@@ -7,7 +7,8 @@
  *
  * A run checks a sample of its responses, and the replay checks all: near a cause, and from the
  * start for a symptom. If that finds an earlier violation, it becomes the headline, and is traced
- * in a second replay.
+ * in a second replay. So does another violated rule that names a faulty step, if the replay of a
+ * symptom finds none.
  *
  * For a client that does not recover, the replay follows its statement, the request that it
  * retries, and the lock holder or leader that this waits for. For a wrong result, it audits TiDB's
@@ -23,6 +24,7 @@
  */
 
 import type { CaseKind } from '../../../cases/index.ts';
+import { type RenderedViolation, violationsOf } from '../../../checker/checker.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
 import { RequestAudit } from '../../../cluster/checks/index.ts';
 import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
@@ -50,6 +52,7 @@ import { distinctTransactions } from './distinct-transactions.ts';
 import { explain } from './explain.ts';
 import { CauseFinder } from './find-cause.ts';
 import { followWait } from './follow-wait.ts';
+import type { DataRead } from './last-writers.ts';
 import { idEvents, leaderEvents, nodeEvents } from './node-events.ts';
 import { pointEvents } from './point-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
@@ -76,6 +79,8 @@ export type Failure = Pick<
   readonly message: Message;
   /** When the violation was seen. */
   readonly atUs: number;
+  /** The first violation of another rule that names a faulty step, if this one does not. */
+  readonly otherCause?: Violation | undefined;
 };
 
 /** Undefined unless the run has a violation whose time is known. */
@@ -87,7 +92,21 @@ export function failureOf(report: RunReport): Failure | undefined {
     headline: { ...headline, evidence: headline.evidence },
     message: report.checks.find(({ name }) => name === firstViolation.check)?.message ?? [],
     atUs: firstViolation.atUs,
+    otherCause: otherCauseIn(report.checks, headline.evidence),
   };
+}
+
+/** A rule that names the faulty step or, for a symptom without a component, at least its node. */
+function otherCauseIn(checks: RunReport['checks'], own: Evidence): Violation | undefined {
+  const isWhole = (one: RenderedViolation): one is RenderedViolation & Violation =>
+    one.evidence !== undefined && one.atUs !== undefined && one.message !== undefined;
+  const all = checks
+    .flatMap(violationsOf)
+    .filter(isWhole)
+    .sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
+  const namesNode = ({ evidence: { component, nodes = [] } }: Violation): boolean =>
+    own.component === 'unknown' && component !== 'unknown' && nodes.length > 0;
+  return all.find(({ evidence }) => evidence.kind === 'cause') ?? all.find(namesNode);
 }
 
 export interface RetraceRequest {
@@ -135,31 +154,36 @@ export async function retrace(
     if (!(error instanceof Halted)) throw error;
   });
   if (stopping() || hasDiverged) return undefined;
-  const earlier = tracer && earlierFailure(failure, cluster.collector.violations);
-  if (earlier !== undefined) {
-    cluster.stop();
-    const traced = await retrace({ ...request, failure: earlier }, drain);
-    return {
-      ...traced,
-      headline: { ...(traced?.headline ?? earlier.headline), symptom: failure.headline.sentence },
-    };
-  }
+  const earlier = tracer && earlierViolation(failure, cluster.collector.violations);
   const plan = culprit && (await explain(cluster, culprit));
-  const found = tracer?.conclude() ?? {
-    retraced: { ops: [], steps: [], rows: [], ...(plan && { plan }) },
-  };
+  const found = earlier
+    ? undefined
+    : (tracer?.conclude() ?? { retraced: { ops: [], steps: [], rows: [], ...(plan && { plan }) } });
   cluster.stop();
-  return found;
+  const isUnexplained = tracer && found?.headline?.evidence?.kind !== 'cause';
+  const cause = earlier ?? (isUnexplained ? failure.otherCause : undefined);
+  if (cause === undefined) return found;
+  const ofCause = failureAt(failure, cause);
+  const traced = await retrace({ ...request, failure: ofCause }, drain);
+  const headline = { stepAtUs: ofCause.atUs, ...(traced?.headline ?? ofCause.headline) };
+  return { ...traced, headline: { ...headline, symptom: failure.headline.sentence } };
 }
 
 /** The first violation of the replay that precedes the failure, and says more about it. */
-function earlierFailure(failure: Failure, violations: readonly Violation[]): Failure | undefined {
+function earlierViolation(
+  failure: Failure,
+  violations: readonly Violation[],
+): Violation | undefined {
   const isLocated = failure.headline.evidence.component !== 'unknown';
   const first = violations.find(
     ({ rule, evidence }) => !ranksLast(rule) && (evidence.kind === 'cause' || !isLocated),
   );
-  if (first?.atUs === undefined || first.atUs >= failure.atUs) return undefined;
-  const { rule, atUs, message, evidence: own } = first;
+  return first?.atUs !== undefined && first.atUs < failure.atUs ? first : undefined;
+}
+
+/** The failure with another violation of its run as its headline. */
+function failureAt({ otherCause: _, ...failure }: Failure, violation: Violation): Failure {
+  const { rule, atUs = failure.atUs, message, evidence: own } = violation;
   const evidence = { ...own, subRule: rule };
   const sentence = render(withCircumstance(message, failure.faults, atUs, evidence), evidence);
   return { ...failure, headline: { ...failure.headline, sentence, evidence }, message, atUs };
@@ -227,9 +251,9 @@ class Tracer {
       keyOperations,
     } = this.failure;
     const trace = this.recorder.completed(op, origin);
-    this.surroundings?.add(trace);
+    this.surroundings?.add(trace, this.cluster.truth);
     const [link] = evidence.wait ?? [];
-    if (link === undefined) this.causes.completed(op, trace);
+    if (link === undefined) this.causes.completed(op, trace, this.recorder.hasSubject(trace));
     else if (
       origin &&
       keyOperations.some((one) => one.why === violated && one.op.index === op.index)
@@ -245,13 +269,14 @@ class Tracer {
     const { cluster, recorder, failure } = this;
     const involved = recorder.involved();
     const diagnosis = this.wait ?? this.causes.diagnosis(involved);
+    const read = diagnosis ? undefined : this.surroundings?.dataReadBy(involved, cluster.truth);
     const unnamed = diagnosis ? undefined : recorder.unnamedStatement();
     const stated = diagnosis
       ? diagnosed(failure.headline, diagnosis)
       : withServer(failure, involved);
     const { traces, evidence } = distinctTransactions(
-      diagnosis?.traces ?? involved,
-      withStatement(stated.evidence, unnamed),
+      diagnosis?.traces ?? [...involved, ...(read?.writers ?? [])],
+      withWriters(withLostRequest(withStatement(stated.evidence, unnamed), stated, involved), read),
     );
     const recording = {
       traces,
@@ -268,6 +293,7 @@ class Tracer {
     const diagramOf = (events: readonly SequenceEvent[]): Sequence =>
       composeSequence({
         ...failure,
+        atUs: diagnosis?.atUs ?? read?.atUs ?? failure.atUs,
         evidence,
         events: [...leaders, ...points, ...(unnamed ? events.map(unmarked) : events), ...nodes],
       });
@@ -279,7 +305,8 @@ class Tracer {
     const retraced = around
       ? composeSteps({ ...recording, traces: around }, SURROUNDING_STEPS)
       : composeSteps(recording);
-    return { headline: { ...stated, evidence }, retraced, sequence };
+    const asRead = read && { asRead: read.data };
+    return { headline: { ...stated, evidence }, retraced: { ...retraced, ...asRead }, sequence };
   }
 }
 
@@ -288,15 +315,40 @@ function unmarked({ violating: _, ...event }: SequenceEvent): SequenceEvent {
   return event;
 }
 
+function withWriters(evidence: Evidence, read: DataRead | undefined): Evidence {
+  if (read === undefined) return evidence;
+  const { transactions = [] } = evidence;
+  return { ...evidence, transactions: [...transactions, ...read.transactions] };
+}
+
+/** A diagram full of faults seems to explain any error, so the note says why it does not. */
+function withLostRequest(
+  evidence: Evidence,
+  { violated }: Headline,
+  [first]: readonly NamedTrace[],
+): Evidence {
+  if (violated !== 'errors.explained' || evidence.kind !== 'symptom') return evidence;
+  const lost = first?.statements.at(-1)?.requests.findLast(({ end }) => end?.error !== undefined);
+  if (lost === undefined) return evidence;
+  const note =
+    `its ${lost.request.body.kind} request to ${lost.to} got no response. After that, TiDB must ` +
+    'retry, time out, or report a commit as undetermined, but not return this error';
+  return { note, ...evidence };
+}
+
 function withStatement(evidence: Evidence, sent: SentStatement | undefined): Evidence {
   if (sent === undefined) return evidence;
   const { sql, to: node, connection, atUs: beganUs } = sent;
   return { statement: { sql, node, connection, beganUs }, ...evidence };
 }
 
-function diagnosed(headline: Headline, { sentence, evidence }: TracedCause): Failure['headline'] {
+function diagnosed(
+  headline: Headline,
+  { sentence, evidence, atUs }: TracedCause,
+): Failure['headline'] {
   if (evidence.kind === 'suspect') return { ...headline, evidence, suspect: sentence };
-  return { ...headline, sentence, evidence, symptom: headline.sentence };
+  const time = atUs !== undefined && { stepAtUs: atUs };
+  return { ...headline, sentence, evidence, ...time, symptom: headline.sentence };
 }
 
 /** A store does not know which TiDB node sent a request. If the sender is at fault, names it. */

@@ -1,13 +1,16 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import type { RunSummary } from '../../../../reports/model/run-summary.ts';
+import { wavetankIn } from '../../../../testing/command-line.ts';
 import { PROGRAM } from '../../../../testing/program.ts';
 import { LocalMachine } from '../../../../testing/servers/local-machine.ts';
 import { systemProgram } from '../../../../testing/servers/system-package.ts';
 import { readResultsLog } from '../../../soak/results-log.ts';
 import { SOAK_FILES } from '../../../soak/soak-folder.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
+import { readRunStatus } from '../../../store/run-status.ts';
 import { readClusterFile, serversIn } from '../../process/cluster-file.ts';
 
 const POLLING = { timeout: 120_000, interval: 50 };
@@ -173,6 +176,26 @@ test('an unplanned kill makes the run invalid, names the server, and keeps the d
     'tikv-1',
   ]);
   expect(machine.leftovers()).toEqual([]);
+});
+
+test('replay gives a killed ledger the verdict of its history, with what it had found', async () => {
+  const machine = new LocalMachine('mock');
+  const load = ['--accounts=50', '--concurrency=2', '--transfers-per-second=10'];
+  const calm = ['--nemesis=none', '--quota-probe=off', '--run-time=5m'];
+  const run = machine.run('ledger', ...NODES, ...load, ...calm);
+  await expect.poll(run.stderr, POLLING).toMatch(/^safety/m);
+  for (const pid of machine.pidsOf('tikv-1')) process.kill(pid, 'SIGKILL');
+  await expect.poll(run.stderr, POLLING).toContain('violated');
+  run.kill('SIGKILL');
+  await run.ended;
+  const replayed = await wavetankIn(machine.folder, 'replay', '--json');
+  const { verdict, checks, runDir }: RunSummary = JSON.parse(replayed.stdout);
+  expect([verdict, replayed.exitCode]).toEqual(['invalid', 1]);
+  const said = JSON.stringify(checks);
+  expect(said).toContain('tikv-1 crashed');
+  expect(said).toContain('only its stored history was checked');
+  expect(readRunStatus(new RunFolder(resolve(machine.folder, runDir))).state).toBe('finished');
+  await expect.poll(() => machine.leftovers(), POLLING).toEqual([]);
 });
 
 test.each(['SIGINT', 'SIGKILL'] as const)('%s during the start leaves nothing', async (signal) => {
