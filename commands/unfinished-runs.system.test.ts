@@ -86,7 +86,7 @@ test('a suspended run is in progress; if killed, its partial history proves noth
   });
 });
 
-test('replay saves the verdict of a killed ledger, and names the command for the rest', async () => {
+test('replay saves the verdict of a killed ledger, and says how to continue', async () => {
   const project = newProject();
   const ledger = ['ledger', '--accounts=50', '--concurrency=3', '--transfers-per-second=2'];
   const run = start(project, 'run', ...ledger, '--nemesis=none', '--seed=1', '--run-time=100h');

@@ -24,9 +24,9 @@ export function ruledOut(report: FailedRun): string[] {
   const wasAudited = Boolean(retraced?.ops.length) && headline?.evidence?.wait === undefined;
   const atUs = firstViolation?.atUs ?? Number.POSITIVE_INFINITY;
   const hadFault = faults.some((fault) => fault.atUs <= atUs);
-  // A symptom within the cluster shows a defect there, although no invariant was broken.
+  // A symptom within the cluster shows a defect there, whatever its other checks have found.
   const isInCluster = CLUSTER_PARTS.includes(headline?.evidence?.component ?? 'unknown');
-  const rulesOut = RULES_OUT.filter(([name]) => !isInCluster || name !== 'cluster.invariants');
+  const rulesOut = isInCluster ? [] : RULES_OUT;
   return [
     ...(hadFault ? [] : ['a fault, as none had begun']),
     ...rulesOut.flatMap(([name, cause]) =>

@@ -58,7 +58,7 @@ describe('a commit whose response is lost', () => {
     expect(check('contents').note).toBe('2 after a commit with an unknown outcome');
   });
 
-  test('must not leave a third state, and its script says that it does not repeat that', async () => {
+  test('must not leave a third state, which its script admits that it omits', async () => {
     let table = '';
     let isDone = false;
     const { check } = await run(QUICK, (send, close) => async (sql) => {

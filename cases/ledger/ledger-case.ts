@@ -7,7 +7,7 @@ import type { Case, CaseContext } from '../shared/case.ts';
 import type { CaseClient } from '../shared/client/case-client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
 import { ReadTable } from '../shared/reads/index.ts';
-import { ENDING_ROLES, type Ledger, ROLES, type Role } from './ledger.ts';
+import { ENDING_ROLES, type Ledger, type LedgerRole, ROLES } from './ledger.ts';
 import { LedgerClients } from './ledger-clients.ts';
 import { insertLedger, type LoadLedger } from './ledger-loader.ts';
 import {
@@ -28,7 +28,7 @@ export class LedgerCase implements Case {
   readonly readTable: ReadTable;
   readonly settings: readonly (readonly [string, string])[];
   private readonly ledger: Ledger;
-  private readonly looping = new Map<Role, readonly CaseClient[]>();
+  private readonly looping = new Map<LedgerRole, readonly CaseClient[]>();
 
   /**
    * Throws a RangeError for invalid options.

@@ -115,7 +115,7 @@ export interface LiveMemory {
   readonly stack: string;
 }
 
-/** What the trackers of a real TiDB show of an execution. Each figure is absent if it was not read. */
+/** What the trackers of a real TiDB show of an execution. A figure is absent unless it was read. */
 export interface Accounting {
   /** The change of its session's tracked memory, from before it until after its end. */
   readonly keptMemoryBytes?: number;

@@ -34,7 +34,7 @@ interface Rise extends SampleMoment {
 /** A leak at each reconnect pauses with the faults, so it is even only along their number. */
 type TrendAxis = 'loadUs' | 'faults';
 
-/** Fewer may be one for each member of PD, or for each replica. */
+/** A healthy server may add up to three: one for each member of PD, or for each replica. */
 export const LEAST_STEPS = 4;
 const WARM_UP_US = 30 * SECOND_US;
 /** Longer than the minute for which many timers and idle workers live. */

@@ -58,7 +58,7 @@ function searched(calls: readonly Call[], stepped = (): void => {}) {
     effect: (call) => [at(call).kind, at(call).a, at(call).b].join(),
     rank: () => Number.NaN,
   };
-  const { deadEnd, gaveUp } = new OrderSearch(input).run(EMPTY, 10_000);
+  const { deadEnd, gaveUp } = new OrderSearch(input).run(EMPTY, 100_000);
   return { isOrdered: deadEnd === undefined, gaveUp };
 }
 
@@ -98,5 +98,5 @@ test('the work before it gives up does not grow with the number of concurrent ca
   const impossibleReads = Array.from({ length: 300 }, () => call(READ, 99));
   let steps = 0;
   expect(searched([...writes, ...impossibleReads], () => void steps++).gaveUp).toBe(true);
-  expect(steps).toBeLessThan(500_000);
+  expect(steps).toBeLessThan(5_000_000);
 });

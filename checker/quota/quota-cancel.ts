@@ -185,7 +185,7 @@ function orderViolation(event: ActionEvent, cancelled: boolean): StatementViolat
   const left = new Set(untried.map((other) => other.action).filter((name) => DEGRADING.has(name)));
   if (forServer || left.size === 0) return undefined;
   const milder = [...left].join(', ');
-  const text = `cancelled before trying ${milder}`;
+  const text = `cancelled before trying ${milder} at this breach`;
   return { text, expected: `${milder} first`, rule: 'quota.order.cancel-last' };
 }
 

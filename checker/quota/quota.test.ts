@@ -205,12 +205,12 @@ describe('order', () => {
     [
       'a cancellation while a reader still has tokens',
       [act('cancel', { untried: [{ action: 'rate-limit', bytes: undefined }] })],
-      'cancelled before trying rate-limit',
+      'cancelled before trying rate-limit at this breach',
     ],
     [
       'a cancellation while rows are being spilled',
       [act('spill'), act('cancel', { untried: [{ action: 'spill', bytes: undefined }] })],
-      'cancelled before trying spill',
+      'cancelled before trying spill at this breach',
     ],
     [
       'a rate limit that delegates with tokens left',

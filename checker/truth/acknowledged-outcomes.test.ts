@@ -66,7 +66,7 @@ test('a commit without a response must not be reported as failed, whatever its f
   );
 });
 
-test('a success without a response to its commit is the fault of the client, not of a store', () => {
+test('a success without a response to its commit blames the client, not a store', () => {
   const lost = [['ok', undefined]] as const;
   expect(check(lost).evidence).toMatchObject({ kind: 'symptom', component: 'unknown' });
   expect(check(lost, { unanswered: [0] }).evidence).toMatchObject({ component: 'client' });

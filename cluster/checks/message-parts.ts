@@ -70,15 +70,19 @@ export function borderChange(command: RaftCommand): string | undefined {
 /** The bytes of a tracker, and the part of the statement that holds most of them; empty if none. */
 export function held(tracker: Tracker, where: string, operators: MemoryLeak['operators']): string {
   if (tracker.consumed === 0) return '';
-  return `${formatSize(tracker.consumed)} ${where} for its ${holderOf(tracker, operators)}`;
+  const { consumed } = largestLeafOf(tracker);
+  const part = consumed < tracker.consumed ? `, ${formatSize(consumed)} of it` : '';
+  return `${formatSize(tracker.consumed)} ${where}${part} for its ${holderOf(tracker, operators)}`;
+}
+
+function largestLeafOf(tracker: Tracker): Tracker {
+  if (tracker.children.length === 0) return tracker;
+  return largestLeafOf(tracker.children.reduce((a, b) => (b.consumed > a.consumed ? b : a)));
 }
 
 /** The operator or the part of one that holds the most of a tracker's bytes. */
 export function holderOf(tracker: Tracker, operators: MemoryLeak['operators']): string {
-  let holder = tracker;
-  while (holder.children.length > 0) {
-    holder = holder.children.reduce((a, b) => (b.consumed > a.consumed ? b : a));
-  }
+  const holder = largestLeafOf(tracker);
   const [, operator = `operator ${holder.label}`] =
     operators.find(([id]) => id === holder.label) ?? [];
   return TRACKER_NAMES[holder.label] ?? operator;

@@ -29,10 +29,10 @@ import {
   type TraceChange,
 } from '../../runner/store/stored-run.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
+import { BudgetLimits } from './budget-limits.ts';
 import { contributionsTo } from './contributions.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { defaultBudgetMs } from './shrink-options.ts';
-import { TimeLimits } from './time-limits.ts';
 import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
 
 /**
@@ -108,8 +108,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
   const timeoutMs = trialTimeoutMs(wallSeconds);
   const trials = new Trials({ ...request, program: ownProgram(), failedCheck, timeoutMs });
   const time = budgetMs - MARGIN_MS;
-  // A given budget is wall time. The default one is a number of trials, which a busy machine delays.
-  const limits = new TimeLimits(stop, () => (request.budgetMs === undefined ? trials.slowdown : 1));
+  const limits = new BudgetLimits(stop, () => stretchOf(request, trials));
   const reducing = limits.after(time * SHARE_OF_REDUCTION);
   const branching = limits.after(time * SHARE_BEFORE_TABLE);
   const explaining = limits.after(time);
@@ -253,4 +252,9 @@ function violationTime(folder: RunFolder, { check }: FailedCheck): number | unde
   const atUs = checks.find(({ name }) => name === check)?.atUs;
   const safety = phases.find(({ name }) => name === 'safety');
   return atUs === undefined || safety === undefined ? undefined : atUs - safety.fromUs;
+}
+
+/** A given budget is wall time. The default one stands for trials, which a busy machine delays. */
+function stretchOf({ budgetMs }: ShrinkRequest, { slowdown }: Trials): number {
+  return budgetMs === undefined ? slowdown : 1;
 }

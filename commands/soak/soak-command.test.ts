@@ -9,6 +9,7 @@ import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { GENERATOR_VERSION } from '../../runner/soak/swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { buildProgram } from '../program.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
@@ -79,7 +80,7 @@ describe('bad input is refused with a one-line message', () => {
 describe('the plan of a soak', () => {
   test('without flags generates every setting and the case, from every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
-    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 8 };
+    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: GENERATOR_VERSION };
     expect(soak.record.plan).toEqual({
       case: 'all',
       checkDeterminism: false,
@@ -115,7 +116,7 @@ describe('the plan of a soak', () => {
       pins: { tikv: 4, txnMode: 'optimistic' },
       nemeses: NEMESES.slice(1).map(({ name }) => name),
       runTime: { fromUs: 300_000_000, toUs: 600_000_000 },
-      draws: 8,
+      draws: GENERATOR_VERSION,
     });
     expect(seeds).toEqual(['3', '4']);
   });

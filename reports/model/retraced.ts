@@ -17,7 +17,7 @@ export interface Retraced {
 export interface RowsAsRead {
   /** The operation: `swap #7`. */
   readonly reader: string;
-  /** The latest written of its rows, each with its value and the operation that had written that. */
+  /** Its most recently written rows, each with its value and the operation that wrote it. */
   readonly rows: readonly {
     readonly name: string;
     readonly row: string;

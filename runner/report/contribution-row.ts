@@ -1,5 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
+import { THERE } from '../../nemesis/trigger-events.ts';
 import type {
   Contribution,
   ContributionRow,
@@ -24,9 +25,11 @@ export function contributionRows(all: readonly Contribution[]): ContributionRow[
 /** Formats a fault or seeded defect, the result of the run without it, and its thresholds. */
 function contributionRow({ part, without, limits }: Contribution): ContributionRow {
   if (typeof part === 'string') return { part: `defect ${part}`, without, breaksAt: [] };
-  const { fault, target, atUs, untilUs } = part;
+  const { fault, target, after, atUs, untilUs } = part;
   const when = `from ${readable(atUs, untilUs)} to ${readable(untilUs, atUs)}`;
-  return { part: `${fault} ${target} ${when}`, without, breaksAt: limits.map(formatLimit) };
+  const where =
+    target === THERE && after ? `on the node or region of the event ${after.event},` : target;
+  return { part: `${fault} ${where} ${when}`, without, breaksAt: limits.map(formatLimit) };
 }
 
 /** `243 ms of offset, not at 242 ms`. */

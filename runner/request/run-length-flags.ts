@@ -14,7 +14,7 @@ export interface RunLengthFlags {
 
 export function withRunLength(command: Command): Command {
   const help = {
-    for: 'run for this wall time, such as 2h, then heal and check; --run-time is then only an upper limit, without a default',
+    for: 'run for this wall time, such as 2h, then heal and check; if you also give --run-time, the run ends at whichever comes first',
     stopAt: 'end the workload at this virtual time, to repeat a run that --for or Ctrl-C ended',
   };
   return command.option('--for <duration>', help.for).option('--stop-at <duration>', help.stopAt);

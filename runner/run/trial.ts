@@ -19,7 +19,7 @@ export interface TrialAnswer {
   readonly failures: readonly FailedCheck[];
   /** Operations of the workload, whatever their outcome, and those still in flight. */
   readonly operations: number;
-  /** For each fault of its plan, when it first acted, from the start of the safety phase; or null. */
+  /** When each fault of its plan first acted, from the start of the safety phase; or null. */
   readonly actedAtUs?: readonly (number | null)[];
   readonly exercised?: Exercised;
   /** CPU time of the trial. */

@@ -25,7 +25,7 @@ export const withoutIdleFaults: Reduction = simplest((run) => {
   return idle.size === 0 ? [] : [withFaults(run, others)];
 });
 
-/** Removes all faults of one kind, the most frequent kind first. A defect seldom needs many kinds. */
+/** Removes all faults of one kind, the most frequent kind first. Defects need few kinds. */
 export const fewerKindsOfFault: Reduction = async (run, firstFailing) => {
   const { faults } = run.options.plan;
   const kinds = [...groupBy(faults, ({ fault }) => fault)]

@@ -23,7 +23,7 @@ import {
 } from '../workload-table.ts';
 import { type QueriedTable, type RowQuery, textOfQuery } from './queries.ts';
 
-/** A scan of the ledger's sparse keys is known to lack a row only if that is among these. */
+/** The ledger's keys are sparse, so only a remembered write shows that a scan has missed a row. */
 const WRITES_KEPT = 512;
 
 export interface RecentWrite {

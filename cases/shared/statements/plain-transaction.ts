@@ -60,7 +60,7 @@ export class PlainTransaction {
     if (access && !isUndone && verb !== 'delete') accesses.push(access);
     const { affectedRows } = await this.send(sql, possible);
     if (access === undefined || verb === 'insert') return affectedRows;
-    // The form `update` goes on with the case's own statement.
+    // An UPDATE that found no row has written nothing, so its access is removed again.
     if (affectedRows === 0 && verb === 'update' && before.includes('absent')) accesses.length = at;
     const found = before.filter((state) =>
       countsOf(this.session, verb, [state]).includes(affectedRows),

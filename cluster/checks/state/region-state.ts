@@ -72,7 +72,8 @@ function auditMetadata(log: AuditLog, first: Replica, other: Replica): void {
       : isSame(a.region, b.region) || isBefore(b.region, a.region);
   if (agrees) return;
   const { id } = a.region;
-  const states = say`${describe(b)} on ${{ node: other.name }}, but ${describe(a)} on ${{ node: first.name }}`;
+  const range = sameRange(a.region, b.region) ? '' : ' with another key range';
+  const states = say`${describe(b)} on ${{ node: other.name }}, but ${describe(a)}${range} on ${{ node: first.name }}`;
   log.report('state.regions.metadata', say`the replicas of region ${id} disagree: ${states}`, {
     expected: 'the same entries lead to the same key range, epoch, peers and merge state',
     observed: states,

@@ -72,7 +72,7 @@ export function auditWrittenLocks(
       say`${{ node }} applied an entry, but did not store ${held}`,
       {
         expected: 'the lock is stored as the entry has it',
-        observed: say`${{ node }} lacks it, or has another`,
+        observed: say`${{ node }} has no lock on that key, or a different one`,
         nodes: [node],
         region,
         keys: [key],

@@ -23,7 +23,7 @@ import { ShrunkLink } from './smallest.tsx';
 
 /** The top of the page: the verdict, the worst harm, its cause, and the faults at that time. */
 export function Verdict({ report, view, shrunk }: Run): JSX.Element {
-  const { summary, headline, faults, firstViolation: first } = report;
+  const { summary, headline } = report;
   const { verdict, sentence, isFinding } = standingOf(report);
   const time = lengthOfRun(summary).brief;
   const context = `${summary.case} on ${targetName(summary)} · seed ${summary.seed} · ${time}`;
@@ -31,7 +31,6 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const worst = describeLead(harmsOf(summary.violations ?? []));
   const { harms, relation } = leadOfRun(summary);
   const { symptom = '' } = headline ?? {};
-  const stepAtUs = earlierStepOf(report);
   const isSymptomUnsaid = symptom !== '' && !harms.some((one) => one.sentence.startsWith(symptom));
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
@@ -58,13 +57,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
         )}
         {isSymptomUnsaid && <p>Symptom: {short(symptom)}.</p>}
         {headline?.suspect !== undefined && <p>Suspect: {short(headline.suspect)}.</p>}
-        {first !== undefined && (
-          <p>
-            First seen at <TimeLink view={view} atUs={first.atUs} />
-            {stepAtUs !== undefined && [', caused at ', <TimeLink view={view} atUs={stepAtUs} />]}.{' '}
-            {faultsAtCause(faults, first, stepAtUs)}
-          </p>
-        )}
+        <FirstSeen report={report} view={view} />
         {isKnownIssue(report) ? (
           <p id="known-issue">
             <b>
@@ -91,6 +84,23 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
         {isFinding && <Repeat report={report} />}
       </Banner>
     </section>
+  );
+}
+
+function FirstSeen({ report, view }: Pick<Run, 'report' | 'view'>): JSX.Element | null {
+  const { faults, firstViolation: first } = report;
+  if (first === undefined) return null;
+  const stepAtUs = earlierStepOf(report);
+  const caused = stepAtUs !== undefined && (
+    <>
+      , caused at <TimeLink view={view} atUs={stepAtUs} />
+    </>
+  );
+  return (
+    <p>
+      First seen at <TimeLink view={view} atUs={first.atUs} />
+      {caused}. {faultsAtCause(faults, first, stepAtUs)}
+    </p>
   );
 }
 

@@ -1,4 +1,4 @@
-/** The rows that an operation of a user's case has read, and the operations that had written them. */
+/** The rows that an operation of a user's case has read, and the operations that wrote them. */
 import { groupBy } from '../../../base/group-by.ts';
 import { involved } from '../../../checker/evidence-parts.ts';
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
@@ -41,7 +41,7 @@ export class LastWriters {
     if (this.writes.length > 2 * WRITES_KEPT) this.writes.splice(0, WRITES_KEPT);
   }
 
-  /** Of its first read that saw a row which another operation had written; undefined if none did. */
+  /** Of its first read that saw the write of another operation; undefined if none did. */
   readBy(reader: NamedTrace, truth: Truth): DataRead | undefined {
     for (const statement of reader.statements) {
       const readTs = statement.requests.map(snapshotOf).find(Boolean);

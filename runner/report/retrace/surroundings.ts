@@ -41,7 +41,7 @@ export class Surroundings {
       this.traces.shift();
   }
 
-  /** What the first operation that the rule names has read. Its other operations are drawn anyway. */
+  /** What the first operation that the rule names has read. The others are drawn anyway. */
   dataReadBy(named: readonly NamedTrace[], truth: Truth): DataRead | undefined {
     const read = named[0] && this.writers.readBy(named[0], truth);
     const isNew = ({ name }: { readonly name: string }): boolean =>

@@ -21,7 +21,7 @@ test('bytes that a worker releases after the response are no leak', async () => 
   });
 });
 
-test('a tracker that stays below zero is read as negative, although its column is unsigned', async () => {
+test('a tracker below zero is read as negative, although its column is unsigned', async () => {
   expect(await keptWith([[0, 0]], [[2n ** 64n - 64n, 8]])).toEqual({
     keptMemoryBytes: -64,
     keptDiskBytes: 8,

@@ -178,7 +178,7 @@ test('an unplanned kill makes the run invalid, names the server, and keeps the d
   expect(machine.leftovers()).toEqual([]);
 });
 
-test('replay gives a killed ledger the verdict of its history, with what it had found', async () => {
+test('replay gives a killed ledger the verdict of its history, and its findings', async () => {
   const machine = new LocalMachine('mock');
   const load = ['--accounts=50', '--concurrency=2', '--transfers-per-second=10'];
   const calm = ['--nemesis=none', '--quota-probe=off', '--run-time=5m'];

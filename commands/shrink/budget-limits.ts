@@ -1,7 +1,7 @@
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
 
 /** Signals that are aborted after a wall time, or as soon as `stop` is. */
-export class TimeLimits {
+export class BudgetLimits {
   private readonly startedMs = performance.now();
   private readonly cancels: (() => void)[] = [];
 
