@@ -361,6 +361,14 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { circumstance: 'cancellation' },
   },
   {
+    signatures: ['leak: temporary files in Sort'],
+    description:
+      'A parallel sort that LIMIT closes during a spill leaves the file that it writes (v8.5.3; the cause is from the source).',
+    isNotSearched: true,
+    since: 'v8.0.0',
+    needs: { plan: /Limit[\s\S]*Shuffle[\s\S]*Sort/, circumstance: 'possible spill' },
+  },
+  {
     signatures: ['excess memory: not cancelled in HashJoin'],
     description:
       'The optimized hash join counts up to 1,024 rows of each worker and partition only later, so wide rows are far above the quota before they spill (v8.5.3).',
