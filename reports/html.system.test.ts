@@ -85,6 +85,7 @@ describe.each(['valid', 'unknown', 'invalid'] as const)(
         expect(await page.locator('#cause').textContent()).toBe(report.summary.cause);
         expect(await page.title()).toContain(verdict);
         expect(await page.evaluate<number>(INK_OF_FIRST_CHART)).toBeGreaterThan(1000);
+        await page.getByRole('link', { name: 'Checks' }).click();
         for (const sentence of report.notChecked) {
           expect(await page.getByText(sentence).isVisible()).toBe(true);
         }
@@ -133,6 +134,9 @@ describe('the report page', () => {
       await open(page, sampleReport({ verdict: 'invalid' }));
       expect(await page.getByText('first violation 0:37:12.123').isVisible()).toBe(true);
       const mark = page.locator('#logs .here');
+      // A wrong total does not concern the log, so that is folded at first.
+      expect(await mark.isVisible()).toBe(false);
+      await page.locator('#logs').getByRole('button', { expanded: false }).click();
       expect(await mark.textContent()).toBe('0:37:12.123 first violation (ledger.sum-is-zero)');
       expect(await mark.isVisible()).toBe(true);
     });
@@ -197,7 +201,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await page.goto(pathToFileURL(path).href);
       const section = page.locator('#smallest');
-      await section.getByText('at 48.8 ms, during the final operations and reads').waitFor();
+      await section.getByText('48.8 ms, during the final operations and reads').waitFor();
       await section.locator('svg').getByText('0:00:00.040').waitFor();
     });
   });

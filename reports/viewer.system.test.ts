@@ -201,7 +201,8 @@ describe('the time cursor', () => {
       await page.getByRole('listbox').press('ArrowUp');
       await textOf(page, '#event').toContain('tikv-1, 0:07:26.501');
       await page.getByRole('link', { name: 'Checks' }).click();
-      await page.getByRole('button', { name: 'Copy link' }).click();
+      // Playwright's own click would first scroll towards the sticky bar, and leave the section.
+      await page.getByRole('button', { name: 'Copy link' }).dispatchEvent('click');
       await page.getByRole('button', { name: 'Copied' }).waitFor();
       const link = await page.evaluate<string>('navigator.clipboard.readText()');
       await page.goto('about:blank');
