@@ -71,6 +71,12 @@ export function whereToLook({ rule, kind, stack }: ContractFinding): string | un
   if (rule === 'quota.no-leak.files') return "Afterwards, list the server's tmp-storage-path.";
   if (rule === 'quota.no-leak.goroutines')
     return 'Afterwards, open /debug/pprof/goroutine?debug=2 on the status port.';
+  if (rule === 'quota.audit.session') {
+    return (
+      'Keep the session open, and begin and roll back one more transaction. From a second ' +
+      'session, read its MEM and DISK in information_schema.PROCESSLIST.'
+    );
+  }
   if (kind === 'data race') return 'Build the server with -race, and read its standard error.';
   if (kind === 'excess memory') {
     return stack

@@ -57,7 +57,8 @@ test('a repetition is the whole script in one session, and a checksum counts row
   const script = statementsOf(finding);
   const repetitions = [...sessions.values()]
     .filter((sent) => sent.includes('SET tidb_mem_quota_query = 1048576;'))
-    .map((sent) => sent.slice(sent.indexOf(script[0] ?? '')));
+    // The audit of the session's trackers comes before and after the script.
+    .map((sent) => sent.slice(sent.indexOf(script[0] ?? '')).slice(0, script.length));
   expect(repetitions).toEqual(Array.from({ length: 20 }, () => script));
 });
 
