@@ -17,6 +17,8 @@ const STORES = [TIFLASH, ...[1, 2, 3, 4].map((id) => ({ id, state_name: 'Up' }))
 /** The HTTP API of PD v8.5 for two regions, as in server/api/ and pkg/response/ of its source. */
 export class MockPd {
   readonly schedulers = new Set(['balance-leader-scheduler', 'balance-region-scheduler']);
+  /** The types of the schedulers that are saved, but that a new leader has not loaded yet. */
+  readonly unloaded = new Set<string>();
   readonly operators: unknown[] = [];
   readonly storeAddresses = new Map<number, string>();
   hasLeader = true;
@@ -68,8 +70,11 @@ export class MockPd {
         return [200, { ...region(2, this.firstRegion), epoch: { version: this.epoch } }];
       case 'GET /config/replicate':
         return [200, { 'max-replicas': this.maxReplicas }];
-      case 'GET /config/schedule':
-        return [200, { 'leader-schedule-limit': 4, 'max-snapshot-count': 64 }];
+      case 'GET /config/schedule': {
+        const saved = [...this.unloaded].map((type) => ({ type }));
+        const limits = { 'leader-schedule-limit': 4, 'max-snapshot-count': 64 };
+        return [200, { ...limits, ...(saved.length > 0 && { 'schedulers-v2': saved }) }];
+      }
       case 'GET /regions/sibling/2':
         return [200, { count: 2, regions: [NO_REGION, region(8, [2, 3, 4])] }];
       case 'GET /regions/key?key=&end_key=&limit=10240':

@@ -168,8 +168,7 @@ export class PdApi {
     if (!this.added.has(name)) return;
     await this.request('DELETE', `/schedulers/${encodeURIComponent(name)}`).catch(ignoreNotFound);
     if ((await this.schedulers()).includes(name)) throw new Error(`PD still runs ${name}`);
-    if (name === EVICTION && (await this.hasSavedEviction()))
-      throw new Error(`PD has not loaded ${name} yet`);
+    if (await this.isSaved(name)) throw new Error(`PD has not loaded ${name} yet`);
     this.added.delete(name);
     await this.journal?.removed(name);
   }
@@ -282,9 +281,9 @@ export class PdApi {
   }
 
   /** A new leader neither lists nor removes a saved scheduler until it has loaded it. */
-  private async hasSavedEviction(): Promise<boolean> {
+  private async isSaved(name: string): Promise<boolean> {
     const config = await this.schedule();
-    return (config['schedulers-v2'] ?? []).some(({ type }) => type === 'evict-leader');
+    return (config['schedulers-v2'] ?? []).some(({ type }) => name === `${type}-scheduler`);
   }
 
   private async addUnlessPreexisting(name: string, settings: object): Promise<void> {
