@@ -104,8 +104,8 @@ export class OwnAccess extends RealAccess {
 
   /** No other client uses the server. A statement that hangs has a right to its files. */
   async auditServer({ ending }: ExecutionRecord): Promise<Accounting | undefined> {
-    const reading = inSession(this.node.connect(), (session) => this.diskUsage.kept(session));
-    const bytes = await reading.catch(ignoreFailure);
+    const kept = inSession(this.node.connect(), (session) => this.diskUsage.kept(session));
+    const bytes = await kept.catch(ignoreFailure);
     return bytes === undefined || ending === 'hung' ? undefined : { keptServerDiskBytes: bytes };
   }
 

@@ -3,10 +3,10 @@ import type { Datum } from '../../../../cluster/shared/datum.ts';
 import { ScriptedDatabase } from '../../../../testing/scripted-database.ts';
 import { watchSession } from './tracked-usage.ts';
 
-/** @param readings the rows of PROCESSLIST, of which the last is repeated */
-async function keptWith(...readings: (readonly Datum[])[][]) {
+/** @param samples the rows of PROCESSLIST, of which the last is repeated */
+async function keptWith(...samples: (readonly Datum[])[][]) {
   const database = new ScriptedDatabase(
-    () => (readings.length > 1 ? readings.shift() : readings[0]) ?? [],
+    () => (samples.length > 1 ? samples.shift() : samples[0]) ?? [],
   );
   const reader = await database.during(database.context.source.connect());
   const { execute } = reader;
