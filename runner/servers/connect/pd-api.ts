@@ -282,8 +282,11 @@ export class PdApi {
 
   /** A new leader neither lists nor removes a saved scheduler until it has loaded it. */
   private async isSaved(name: string): Promise<boolean> {
-    const config = await this.schedule();
-    return (config['schedulers-v2'] ?? []).some(({ type }) => name === `${type}-scheduler`);
+    // The PD of `wavetank serve` has no such configuration, and its new leader loads nothing.
+    const config = await this.schedule().catch(ignoreNotFound);
+    const saved = config?.['schedulers-v2'] ?? [];
+    // A default scheduler stays in this list after its removal, as disabled.
+    return saved.some(({ type, disable }) => name === `${type}-scheduler` && !disable);
   }
 
   private async addUnlessPreexisting(name: string, settings: object): Promise<void> {
