@@ -1,3 +1,4 @@
+import { linearRegression } from 'simple-statistics';
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Figure, type Histogram, histogramOf, samplesIn } from '../figures.ts';
 import { COMPONENT_NAMES } from '../recovery/downtime-words.ts';
@@ -12,11 +13,15 @@ export type PerformanceCounters = {
   readonly verificationBytes: Histogram;
   /** Those that no memory limit has restricted, by their peak for 1,000 rows of the table. */
   readonly verificationBytesPer1000Rows: Histogram;
+  /** Runs, by how much the peak of those verifications has grown for 1,000 added rows. */
+  readonly verificationBytesPer1000AddedRows?: Histogram;
   /** By component: intervals, by the memory of its largest server. */
   readonly serverBytes: Readonly<Record<string, Histogram>>;
 };
 
 const HOUR_SECONDS = 3600;
+/** Memory is allocated in chunks, so the slope over fewer added rows is mostly noise. */
+const LEAST_ADDED_ROWS = 100;
 
 /** It has no row, because its figures say little until they are compared with others. */
 export const PERFORMANCE: RunCheck<PerformanceCounters> = {
@@ -49,6 +54,15 @@ export const PERFORMANCE: RunCheck<PerformanceCounters> = {
       dependsOn: [],
       samples: samplesIn(counters.verificationBytesPer1000Rows, 1000),
     },
+    // In the small tables of generated seeds, the fixed cost of the query exceeds that of its rows.
+    {
+      name: 'memory of the verification per added row',
+      unit: 'bytes',
+      worse: 'higher',
+      statistic: 'median',
+      dependsOn: [],
+      samples: samplesIn(counters.verificationBytesPer1000AddedRows, 1000),
+    },
     ...Object.entries(counters.serverBytes).map(([component, bytes]) =>
       peakMemory(COMPONENT_NAMES[component] ?? component, bytes, ['length', 'machine', 'probe']),
     ),
@@ -57,16 +71,26 @@ export const PERFORMANCE: RunCheck<PerformanceCounters> = {
 
 export function countPerformance(measured: PerformanceSamples): PerformanceCounters {
   const { load, verifications, serverMemory } = measured;
-  const perRows = verifications.flatMap(({ bytes, rows }) => (rows ? (1000 * bytes) / rows : []));
+  const unlimited = verifications.flatMap(({ bytes, rows }) => (rows ? { rows, bytes } : []));
+  const perRows = unlimited.map(({ bytes, rows }) => (1000 * bytes) / rows);
+  const slope = bytesPerAddedRow(unlimited);
   return {
     operationsPerHour: histogramOf(load.map(({ perSecond }) => perSecond * HOUR_SECONDS)),
     latencyUs: histogramOf(load.flatMap(({ latencyUs }) => latencyUs ?? [])),
     verificationBytes: histogramOf(verifications.map(({ bytes }) => bytes)),
     verificationBytesPer1000Rows: histogramOf(perRows),
+    ...(slope > 0 && { verificationBytesPer1000AddedRows: histogramOf([1000 * slope]) }),
     serverBytes: Object.fromEntries(
       Object.entries(serverMemory).map(([component, bytes]) => [component, histogramOf(bytes)]),
     ),
   };
+}
+
+/** Zero if the table has hardly grown. */
+function bytesPerAddedRow(verifications: readonly { rows: number; bytes: number }[]): number {
+  const added = (verifications.at(-1)?.rows ?? 0) - (verifications[0]?.rows ?? 0);
+  if (added < LEAST_ADDED_ROWS) return 0;
+  return linearRegression(verifications.map(({ rows, bytes }) => [rows, bytes])).m;
 }
 
 function peakMemory(subject: string, bytes: Histogram, dependsOn: Figure['dependsOn']): Figure {

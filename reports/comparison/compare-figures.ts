@@ -101,9 +101,11 @@ function testFigure(
     const values = { ...(a[0] && { a: typicalOf(a) }), ...(b[0] && { b: typicalOf(b) }) };
     return { figure, values: { ...values, samples: [0, 0] } };
   }
-  const samplesOf = (figures: Occurrences): readonly number[] =>
-    rules.design === 'paired' ? testedSamples(figures[0]) : figures.map(valueOfFigure);
-  const strata = common.map(({ a, b }) => ({ a: samplesOf(a), b: samplesOf(b) }));
+  const samplesOf = (figures: readonly Figure[]): readonly number[] =>
+    rules.design === 'paired' ? figures.flatMap(testedSamples) : figures.map(valueOfFigure);
+  const strataOf = (select: (figures: Occurrences) => readonly Figure[]): Stratum[] =>
+    common.map(({ a, b }) => ({ a: samplesOf(select(a)), b: samplesOf(select(b)) }));
+  const strata = strataOf((figures) => figures);
   // Both sides weigh a stratum alike, so another mix of cases does not move their values.
   const valueOn = (side: 'a' | 'b'): number =>
     average(
@@ -111,11 +113,12 @@ function testFigure(
       common.map((one) => ({ value: typicalOf(one[side]), weight: one.weight })),
     );
   const samples = sizesOf(strata);
+  const hasZeros = common.some(({ a, b }) => [...a, ...b].some((one) => one.samples.includes(0)));
   const isTestable = Math.min(...samples) >= LEAST_SAMPLES && rules.isComparable(figure);
   return {
     figure,
     values: { a: valueOn('a'), b: valueOn('b'), samples },
-    ...(isTestable && { test: twoPartTest(strata) }),
+    ...(isTestable && { test: twoPartTest(strata, hasZeros ? strataOf(withoutZeros) : undefined) }),
   };
 }
 
@@ -130,15 +133,19 @@ function testedSamples({ statistic, samples }: Figure): readonly number[] {
  * Many faults cause no downtime at all. Those zeros would hide a change of the others, which
  * are therefore also tested alone. That second chance of a false alarm doubles p.
  */
-function twoPartTest(strata: readonly Stratum[]): RankTest {
+function twoPartTest(strata: readonly Stratum[], nonZero?: readonly Stratum[]): RankTest {
   const whole = rankTest(strata);
-  if (!strata.some(({ a, b }) => a.includes(0) || b.includes(0))) return whole;
-  const positive = strata
-    .map(({ a, b }) => ({ a: a.filter(Boolean), b: b.filter(Boolean) }))
-    .filter(({ a, b }) => a.length > 0 && b.length > 0);
+  if (nonZero === undefined) return whole;
+  const positive = nonZero.filter(({ a, b }) => a.length > 0 && b.length > 0);
   const tests = Math.min(...sizesOf(positive)) < LEAST_SAMPLES ? [] : [rankTest(positive)];
   const [best = whole] = [whole, ...tests].sort((x, y) => x.p - y.p);
   return { ...best, p: Math.min(1, 2 * best.p), leastP: 2 * whole.leastP };
+}
+
+function withoutZeros(figures: readonly Figure[]): Figure[] {
+  return figures
+    .map((figure) => ({ ...figure, samples: figure.samples.filter(Boolean) }))
+    .filter(({ samples }) => samples.length > 0);
 }
 
 function sizesOf(strata: readonly Stratum[]): [a: number, b: number] {

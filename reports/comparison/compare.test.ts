@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Counters } from '../../checker/counters.ts';
 import { countPerformance } from '../../checker/rows/performance.ts';
 import type { RunCheck } from '../../checker/run-check.ts';
 import { sampledSeeds } from '../../runner/soak/soak-figures.ts';
@@ -91,6 +92,38 @@ test('faults without downtime do not hide that the others have doubled', () => {
     return { ...soak(1, 0), runs: [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }] };
   };
   expect(named('worse', compareResults(withDowntimes(1), withDowntimes(2)))).toEqual([KILL]);
+});
+
+/** Two soaks of twelve different seeds. The figures of the second have the factor 2. */
+function worseWithDoubled(countersOf: (nth: number, factor: number) => Counters): string[] {
+  const [a, b] = [1, 2].map((factor): ComparedResult => {
+    const runs = Array.from({ length: 12 }, (_, nth) => ({
+      seed: `${factor}00${nth}`,
+      case: 'ledger',
+      figures: figuresOf(countersOf(nth, factor)),
+    }));
+    return { ...soak(1, 0), runs };
+  }) as [ComparedResult, ComparedResult];
+  return named('worse', compareResults(a, b));
+}
+
+test('nor do they hide it in the mean of a seed', () => {
+  const worse = worseWithDoubled((nth, factor) => {
+    const histogram = { 0: nth, [factor * (100 + 5 * nth)]: 1 };
+    return { faults: { effective: nth + 1, downtime: { 'kill tikv': { histogram } } } };
+  });
+  expect(worse).toEqual([KILL]);
+});
+
+test('a doubled cost of each row is found although the fixed cost of the seeds varies', () => {
+  const worse = worseWithDoubled((nth, factor) => {
+    const verifications = [10, 150, 300].map((rows) => ({
+      rows,
+      bytes: 30_000 * (nth + 1) + factor * (25 + nth) * rows,
+    }));
+    return { performance: countPerformance({ load: [], verifications, serverMemory: {} }) };
+  });
+  expect(worse).toEqual(['memory of the verification per added row']);
 });
 
 test('a higher peak is found although the memory of both runs has grown from little', () => {

@@ -36,6 +36,7 @@ const ON_REQUEST: readonly string[] = [
   'long-recording',
   'long-defects',
   'long-identity',
+  'long-comparisons',
 ] satisfies ScenarioName[];
 
 async function measure(name: string): Promise<Figures> {

@@ -21,6 +21,7 @@ import {
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
 import { defectsSeenByClients } from './client-defects.ts';
+import { comparisonPower } from './comparison-power.ts';
 import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
 import { fittedRun } from './fitted-run.ts';
@@ -84,6 +85,7 @@ export const SCENARIOS = {
   'long-recording': recordingCost,
   'long-client-defects': defectsSeenByClients,
   'long-defects': defectsInDefaultLedger,
+  'long-comparisons': comparisonPower,
   'long-identity': () => defectIdentity(builtFile('cli.js')),
 } as const;
 
