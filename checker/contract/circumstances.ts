@@ -14,7 +14,10 @@ import { triggerOf } from './triggers.ts';
 const SOFT_LIMIT = 0.8;
 
 const APPLIES: Readonly<Record<Circumstance, (record: ExecutionRecord) => boolean>> = {
-  'memory limit': (record) => isBreaching(record) || record.scenario?.event === 'server limit',
+  'memory limit': (record) =>
+    isBreaching(record) ||
+    record.wasKilledByLimit === true ||
+    record.scenario?.event === 'server limit',
   'possible spill': mayHaveSpilled,
   // The older hash join logs its spill as that of a row container.
   'partitioned join spill': ({ spilledBy = [] }) => spilledBy.includes('HashJoin'),

@@ -95,6 +95,8 @@ export interface Aftermath {
   readonly crash?: LoggedPanic | Crash;
   /** The operators that logged a spill, even one of no bytes. */
   readonly spilledBy?: readonly string[];
+  /** The log shows that a memory limit has killed it, whatever error it has returned. */
+  readonly wasKilledByLimit?: true;
   readonly leakedFiles?: number;
   /** The names of those files show that no row container has written them. */
   readonly leaksOnlyChunks?: true;

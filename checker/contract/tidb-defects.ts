@@ -425,7 +425,8 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   },
   {
     signatures: ['wrong error: 1317 Query execution was interrupted'],
-    description: 'A memory limit is reported as KILL.',
+    description:
+      'A memory limit is reported as KILL if the statement is waiting for a slow coprocessor response.',
     isNotSearched: true,
     needs: { isKilled: false, circumstance: 'memory limit' },
   },

@@ -22,16 +22,26 @@ export interface LogEvents {
   readonly panic: LoggedPanic;
   /** The operator. */
   readonly spill: string;
+  /** The connection to which a memory limit has sent the kill signal. */
+  readonly limitKill: string;
 }
 
 /** Not those of TiDB-Lightning, and of the TiDB Dashboard inside PD. */
 const BANNER = /Welcome to (?:TiKV|TiDB(?!-| [A-Z])|Placement Driver)/;
 const SPILL = /memory exceeds quota, /;
+const LIMIT_KILL = /kill initiated.*\[executor:817[56]\]/;
 const MAY_HAVE_PANIC = new RegExp(`[pP]anic|PANIC|Memory Quota!|${RUNTIME_ERROR.source}`);
 
 /** Most lines are of no interest, so only those that match are parsed. */
 export const MAY_HAVE_EVENT = new RegExp(
-  [/FATAL|[fF]atal|UNKNOWN\]|Critical\]|CRITICAL\]/, BANNER, SPILL, MAY_HAVE_PANIC, MAY_HAVE_ALARM]
+  [
+    /FATAL|[fF]atal|UNKNOWN\]|Critical\]|CRITICAL\]/,
+    BANNER,
+    SPILL,
+    LIMIT_KILL,
+    MAY_HAVE_PANIC,
+    MAY_HAVE_ALARM,
+  ]
     .map(({ source }) => source)
     .join('|'),
 );
@@ -54,10 +64,12 @@ export function eventsIn(entry: LogEntry): Partial<LogEvents> {
   const alarm = entry.has(MAY_HAVE_ALARM) && alarmIn(entry);
   const panic = entry.has(MAY_HAVE_PANIC) && panicIn(entry);
   const spill = SPILL.test(message) && SPILLERS.find(([file]) => entry.has(file))?.[1];
+  const limitKill = entry.has(LIMIT_KILL) && entry.text('connection ID');
   return {
     ...(alarm && { alarm: { ...alarm, ms } }),
     ...(panic && { panic }),
     ...(spill && { spill }),
+    ...(limitKill && { limitKill }),
   };
 }
 

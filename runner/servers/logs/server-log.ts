@@ -21,7 +21,14 @@ type Queues = { readonly [Kind in keyof LogEvents]: LogEvents[Kind][] };
 export class ServerLog extends EventEmitter<{ line: [line: string] }> {
   /** Also those that were taken: one crash explains both an exit and the end of a statement. */
   readonly crashes: LoggedPanic[] = [];
-  private readonly queues: Queues = { start: [], crash: [], alarm: [], panic: [], spill: [] };
+  private readonly queues: Queues = {
+    start: [],
+    crash: [],
+    alarm: [],
+    panic: [],
+    spill: [],
+    limitKill: [],
+  };
   private readonly tails = new Map<string, RotatingTail>();
   /** By file: an entry in one does not end a report in another. */
   private readonly streams = new Map<string, EntryStream>();
@@ -81,12 +88,13 @@ export class ServerLog extends EventEmitter<{ line: [line: string] }> {
   }
 
   private readonly add = (entry: LogEntry): void => {
-    const { start, crash, alarm, panic, spill } = eventsIn(entry);
+    const { start, crash, alarm, panic, spill, limitKill } = eventsIn(entry);
     if (start) this.queues.start.push(start);
     if (crash) this.crashes.push(crash);
     if (crash) this.queues.crash.push(crash);
     if (alarm) this.queues.alarm.push(alarm);
     if (panic) this.queues.panic.push(panic);
     if (spill) this.queues.spill.push(spill);
+    if (limitKill) this.queues.limitKill.push(limitKill);
   };
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
+import { endingOf } from '../../../../cases/shared/pressure/executor.ts';
 import { ContractChecker } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { ConnectionLost, SqlError } from '../../../../cluster/shared/errors.ts';
@@ -17,6 +18,7 @@ import { TableJournal } from './table-journal.ts';
 
 const CANCELLED = '[executor:8175]Your query has been cancelled';
 const RUNTIME_ERROR = 'interface conversion: interface {} is nil, not int';
+const INTERRUPTED = new SqlError(1317, 'Query execution was interrupted');
 const QUOTA = 'SET tidb_mem_quota_query = 5000';
 
 function stackAt(frame: string): string {
@@ -44,6 +46,11 @@ const BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
   'SELECT broken': {
     error: new SqlError(1105, RUNTIME_ERROR),
     logs: `[sort_util.go:1] ["executor panicked"] [error="${RUNTIME_ERROR}"] ${stackAt('executor/sortexec.pop')}`,
+  },
+  'SELECT interrupted': { error: INTERRUPTED },
+  'SELECT interrupted_by_quota': {
+    error: INTERRUPTED,
+    logs: `[sqlkiller.go:61] ["kill initiated"] ["connection ID"=1] [reason="${CANCELLED}"]`,
   },
   'SELECT leaking': {
     logs: '[topn_spill.go:1] ["memory exceeds quota, spill to disk now."]',
@@ -103,7 +110,13 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
   const journal = new TableJournal();
   const run = async (script: readonly string[]): Promise<void> => {
     const session = await openObserved(node, observer, journal);
-    for (const sql of script) await session.execute(sql).catch(ignoreFailure);
+    for (const sql of script) {
+      await session.execute(sql).catch(ignoreFailure);
+      if (BEHAVIOURS[sql]?.error !== INTERRUPTED) continue;
+      // Only a client that has applied the pressure on purpose reports such an error.
+      const record = { sql, quotaBytes: 5000, ...endingOf(INTERRUPTED) };
+      await session.observed.report(Promise.resolve(record), nowUs);
+    }
   };
   await Promise.all(scripts.map(run));
   const checker = new ContractChecker();
@@ -143,6 +156,15 @@ test.each([
   expect((await findingsOf('absent', script)).map(({ signature }) => signature)).toEqual(
     signatures,
   );
+});
+
+test.each([
+  ['SELECT interrupted_by_quota', true],
+  ['SELECT interrupted', false],
+])('the log tells whether a memory limit has stopped %s', async (sql, isLimit) => {
+  const [finding] = await findingsOf('file', [QUOTA, sql]);
+  expect(finding?.signature).toBe('wrong error: 1317 Query execution was interrupted');
+  expect(finding?.circumstances?.includes('memory limit')).toBe(isLimit);
 });
 
 test('a leak belongs to the statement that spilled, not to the next that fails', async () => {

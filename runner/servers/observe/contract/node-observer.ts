@@ -49,6 +49,8 @@ export class NodeObserver {
   private crash: LoggedPanic | undefined = undefined;
   /** The operators that have logged a spill since the last statement under pressure. */
   private readonly spilledBy = new Set<string>();
+  /** The connections whose present statement a memory limit has killed, according to the log. */
+  private readonly killedByLimit = new Set<string>();
   private readonly examinations = new Set<Promise<unknown>>();
   private readonly hung = new Set<string>();
 
@@ -91,6 +93,7 @@ export class NodeObserver {
     return {
       spilledBy: this.takeSpills(),
       panics,
+      ...(this.killedByLimit.delete(connection) && { wasKilledByLimit: true }),
       ...(hasLog &&
         !crash &&
         claims.lacksEntry({ ...seen, panics }) && { awaitsLogOf: connection }),
@@ -224,6 +227,9 @@ export class NodeObserver {
     const { hasLateLog, isOwn, reports } = this.node;
     const { spilledBy = [], panics = [], crash } = this.monitor.logged(failed);
     for (const operator of spilledBy) this.spilledBy.add(operator);
+    // A late entry may be that of an earlier statement of its connection.
+    for (const id of this.monitor.logs.flatMap((log) => log.take('limitKill')))
+      if (!hasLateLog && this.connections.has(id)) this.killedByLimit.add(id);
     for (const panic of panics) {
       // Workers log their panics without a connection, and a late log has those of all servers.
       const { connection } = panic;
