@@ -1,4 +1,3 @@
-import { linearRegression } from 'simple-statistics';
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Figure, type Histogram, histogramOf, samplesIn } from '../figures.ts';
 import { COMPONENT_NAMES } from '../recovery/downtime-words.ts';
@@ -88,9 +87,9 @@ export function countPerformance(measured: PerformanceSamples): PerformanceCount
 
 /** Zero if the table has hardly grown. */
 function bytesPerAddedRow(verifications: readonly { rows: number; bytes: number }[]): number {
-  const added = (verifications.at(-1)?.rows ?? 0) - (verifications[0]?.rows ?? 0);
-  if (added < LEAST_ADDED_ROWS) return 0;
-  return linearRegression(verifications.map(({ rows, bytes }) => [rows, bytes])).m;
+  const [first, last] = [verifications[0], verifications.at(-1)];
+  if (!first || !last || last.rows - first.rows < LEAST_ADDED_ROWS) return 0;
+  return (last.bytes - first.bytes) / (last.rows - first.rows);
 }
 
 function peakMemory(subject: string, bytes: Histogram, dependsOn: Figure['dependsOn']): Figure {

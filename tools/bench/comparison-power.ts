@@ -5,11 +5,12 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { builtFile, packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../package-root.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
 import type { Figures } from './figures.ts';
 
 const FOLDER = join(packageRoot(), 'dist', 'comparisons');
+const PROGRAM_FILES = ['package.json', 'dist/bundle', 'dist/reports'];
 const PAIRS = 10;
 
 interface Regression {
@@ -85,8 +86,8 @@ async function measure(regression: Regression): Promise<Figures> {
 function programWith(name: string, edits: Regression['edits']): string {
   const root = join(FOLDER, name);
   const bundle = join(root, 'dist', 'bundle');
-  cpSync(builtFile('.'), bundle, { recursive: true });
-  cpSync(join(packageRoot(), 'package.json'), join(root, 'package.json'));
+  for (const path of PROGRAM_FILES)
+    cpSync(join(packageRoot(), path), join(root, path), { recursive: true });
   const files = readdirSync(bundle).flatMap((one) =>
     one.endsWith('.js') ? join(bundle, one) : [],
   );
