@@ -30,7 +30,7 @@ const REGRESSIONS: readonly Regression[] = [
       'bank --nemesis=short_kill_tikv_1node --run-time=5m --tikv-replicas=3 --max-replicas=3',
       '--concurrency=2 --accounts=5 --transfers-per-second=0.3 --think-time=0s --quota-probe=off',
     ].join(' '),
-    seeds: 20,
+    seeds: 30,
     edits: [['electionTicks: 10,', 'electionTicks: 20,']],
     figure: /^downtime when TiKV was killed/,
   },
