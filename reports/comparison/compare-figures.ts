@@ -11,7 +11,7 @@
  *
  * The samples of one run share its luck, such as a busy neighbour, so they must differ by more.
  */
-import { mean, sum } from 'simple-statistics';
+import { mean, median, sum } from 'simple-statistics';
 import { cached } from '../../base/cached.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Figure } from '../../checker/figures.ts';
@@ -24,6 +24,8 @@ const SIGNIFICANCE = 0.02;
 const LEAST_RATIO = { paired: 1.25, independent: 1.1 } as const;
 /** With fewer on one side, the normal approximation of the test does not hold. */
 const LEAST_SAMPLES = 5;
+/** A sample below this share of the typical non-zero one counts as a zero. */
+const NEGLIGIBLE_SHARE = 0.25;
 
 export interface FigureRules {
   /** `paired`: the runs with the same seed have the same settings. */
@@ -113,12 +115,13 @@ function testFigure(
       common.map((one) => ({ value: typicalOf(one[side]), weight: one.weight })),
     );
   const samples = sizesOf(strata);
-  const hasZeros = common.some(({ a, b }) => [...a, ...b].some((one) => one.samples.includes(0)));
+  const all = common.flatMap(({ a, b }) => [...a, ...b]).flatMap((one) => one.samples);
+  const nonZero = all.includes(0) ? strataOf(samplesAbove(negligibleIn(all))) : undefined;
   const isTestable = Math.min(...samples) >= LEAST_SAMPLES && rules.isComparable(figure);
   return {
     figure,
     values: { a: valueOn('a'), b: valueOn('b'), samples },
-    ...(isTestable && { test: twoPartTest(strata, hasZeros ? strataOf(withoutZeros) : undefined) }),
+    ...(isTestable && { test: twoPartTest(strata, nonZero) }),
   };
 }
 
@@ -130,8 +133,8 @@ function testedSamples({ statistic, samples }: Figure): readonly number[] {
 }
 
 /**
- * Many faults cause no downtime at all. Those zeros would hide a change of the others, which
- * are therefore also tested alone. That second chance of a false alarm doubles p.
+ * Many faults cause no downtime, or hardly any. Those zeros would hide a change of the others,
+ * which are therefore also tested alone. That second chance of a false alarm doubles p.
  */
 function twoPartTest(strata: readonly Stratum[], nonZero?: readonly Stratum[]): RankTest {
   const whole = rankTest(strata);
@@ -142,10 +145,17 @@ function twoPartTest(strata: readonly Stratum[], nonZero?: readonly Stratum[]): 
   return { ...best, p: Math.min(1, 2 * best.p), leastP: 2 * whole.leastP };
 }
 
-function withoutZeros(figures: readonly Figure[]): Figure[] {
-  return figures
-    .map((figure) => ({ ...figure, samples: figure.samples.filter(Boolean) }))
-    .filter(({ samples }) => samples.length > 0);
+/** It comes from both results together, so it favours neither. */
+function negligibleIn(samples: readonly number[]): number {
+  const positive = samples.filter(Boolean);
+  return positive.length === 0 ? 0 : NEGLIGIBLE_SHARE * median(positive);
+}
+
+function samplesAbove(least: number): (figures: readonly Figure[]) => Figure[] {
+  return (figures) =>
+    figures
+      .map((figure) => ({ ...figure, samples: figure.samples.filter((one) => one > least) }))
+      .filter(({ samples }) => samples.length > 0);
 }
 
 function sizesOf(strata: readonly Stratum[]): [a: number, b: number] {

@@ -107,10 +107,10 @@ function worseWithDoubled(countersOf: (nth: number, factor: number) => Counters)
   return named('worse', compareResults(a, b));
 }
 
-test('nor do they hide it in the mean of a seed', () => {
+test('nor do they hide it in the mean of a seed, even beside negligible downtimes', () => {
   const worse = worseWithDoubled((nth, factor) => {
-    const histogram = { 0: nth, [factor * (100 + 5 * nth)]: 1 };
-    return { faults: { effective: nth + 1, downtime: { 'kill tikv': { histogram } } } };
+    const histogram = { 0: nth, 1: nth % 2, [factor * (100 + 5 * nth)]: 1 };
+    return { faults: { effective: nth + 1 + (nth % 2), downtime: { 'kill tikv': { histogram } } } };
   });
   expect(worse).toEqual([KILL]);
 });

@@ -12,6 +12,8 @@ import type { Figures } from './figures.ts';
 const FOLDER = join(packageRoot(), 'dist', 'comparisons');
 const PROGRAM_FILES = ['package.json', 'dist/bundle', 'dist/reports'];
 const PAIRS = 10;
+/** After a change of the rules, choose seeds that did not suggest it. */
+const FIRST_SEED = 1001;
 
 interface Regression {
   readonly name: string;
@@ -30,20 +32,22 @@ const REGRESSIONS: readonly Regression[] = [
       'bank --nemesis=short_kill_tikv_1node --run-time=5m --tikv-replicas=3 --max-replicas=3',
       '--concurrency=2 --accounts=5 --transfers-per-second=0.3 --think-time=0s --quota-probe=off',
     ].join(' '),
-    seeds: 30,
+    seeds: 36,
     edits: [['electionTicks: 10,', 'electionTicks: 20,']],
     figure: /^downtime when TiKV was killed/,
   },
   {
     name: 'memory of the verification',
     soak: [
-      'ledger --preset=oom --nemesis=short_kill_pd_leader --run-time=30s --interval=3s',
-      '--transfers-per-second=6 --mem-quota=16MB --quota-probe=off',
+      'ledger --preset=oom --nemesis=short_kill_pd_leader --run-time=20s --interval=3s',
+      '--transfers-per-second=8 --accounts=50 --concurrency=8 --mem-quota=16MB --quota-probe=off',
     ].join(' '),
     seeds: 16,
     edits: [
       ['Math.ceil(capacity / 8) + capacity * cell + cell;', '2 * (capacity * cell + cell);'],
       ['bitmap + offsets + grownCapacity(', '2 * (bitmap + offsets) + 2 * grownCapacity('],
+      ['packedBytes(chunk, types) + cells +', '2 * packedBytes(chunk, types) + cells +'],
+      ['packedBytes(chunk, types) + 8 *', '2 * packedBytes(chunk, types) + 8 *'],
     ],
     figure: /memory of the verification/,
   },
@@ -103,7 +107,8 @@ function programWith(name: string, edits: Regression['edits']): string {
 async function soak(program: string, regression: Regression, nth: number): Promise<string> {
   const { name, seeds } = regression;
   const folder = join(FOLDER, 'soaks', `${name} ${nth}`);
-  const flags = [`--seeds=${nth * seeds + 1}..${(nth + 1) * seeds}`, `--folder=${folder}`];
+  const first = FIRST_SEED + nth * seeds;
+  const flags = [`--seeds=${first}..${first + seeds - 1}`, `--folder=${folder}`];
   await run(program, ['soak', ...regression.soak.split(' '), ...flags, '--jobs=1', '--no-config']);
   return folder;
 }
