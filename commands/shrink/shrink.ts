@@ -63,8 +63,8 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
 /** Shares of the budget after which reduction ends, and after which the table is started. */
 const SHARE_OF_REDUCTION = 0.85;
 const SHARE_BEFORE_TABLE = 0.95;
-/** Share of the budget that repeating a run of another trace version may take. */
-const SHARE_OF_FIRST_RUN = 0.2;
+/** Shares of the budget that repeating the saved run may take, by its trace version. */
+const SHARE_OF_FIRST_RUN = { same: 0.03, other: 0.2 };
 /** The faults come from the plan. */
 const NO_NEMESES = { nemeses: [], nemesisMode: DEFAULTS.nemesisMode } as const;
 /** Time reserved for the workers to exit; wall ms. */
@@ -118,8 +118,9 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     return found;
   };
   try {
-    // After an upgrade the failure may be gone or elsewhere: look first, if that is cheap.
-    const looksFirst = traceChange !== undefined && wallSeconds * 1000 < time * SHARE_OF_FIRST_RUN;
+    // After a fix or an upgrade the failure may be gone or elsewhere: look first, if that is cheap.
+    const share = SHARE_OF_FIRST_RUN[traceChange === undefined ? 'same' : 'other'];
+    const looksFirst = wallSeconds * 1000 < time * share;
     const first = looksFirst ? await confirm(trials, start, failedCheck, explaining) : start;
     if ('failedCheck' in first) return first;
     const reduced = await reduce(first, firstFailing, () => reducing.aborted);
