@@ -14,8 +14,6 @@ const HAS_WORKERS_FLAG = process.argv.some((word) => /^--max-?workers/i.test(wor
 
 /** The second tier: tests that need servers, a browser, signals, or many processes or seeds. */
 const SYSTEM = '**/*.system.test.ts';
-/** Files that replace a module, which takes Vite's module runner. */
-const ALONE = ['runner/run/run.test.ts'];
 
 const NO_TESTS = ['**/node_modules', 'dist', 'store'];
 const BUILD = 'testing/setup/current-build.ts';
@@ -40,10 +38,9 @@ const PROJECTS = [
     ...workers(1),
     name: 'node',
     include: ['**/*.test.ts'],
-    exclude: [SYSTEM, ...ALONE],
+    exclude: [SYSTEM],
     globalSetup: BUILD,
   },
-  { ...workers(1), name: 'alone', include: ALONE, globalSetup: BUILD },
   {
     ...SHARED_PROCESS,
     // More than there are cores, because some wait.

@@ -49,11 +49,14 @@ describe('the search of the quota probe', () => {
 
 describe('a seeded defect with a time', () => {
   test('is found after that time, and not before', async () => {
-    const { verdict, result } = await runLedger({ bugs: ['mem.cancelUntyped@8m'] });
+    const { verdict, result } = await runLedger({
+      bugs: ['mem.cancelUntyped@2m'],
+      runTimeUs: 4 * MINUTE_US,
+    });
     const times = result.checks.flatMap(({ atUs }) => atUs ?? []);
     expect(verdict).toMatchObject({ verdict: 'invalid' });
     expect(times).not.toEqual([]);
-    expect(Math.min(...times)).toBeGreaterThan(8 * MINUTE_US);
+    expect(Math.min(...times)).toBeGreaterThan(2 * MINUTE_US);
   });
 
   test('is refused if the time is no duration', async () => {

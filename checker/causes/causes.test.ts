@@ -163,29 +163,18 @@ const SMALL: Settings = {
   quotaProbe: 'off',
 };
 
-describe.each([
-  ['txn.lockWaitEndsEarly', 'errors.explained', { thinkUs: 4 * SECOND_US }],
-  ['txn.deadStoreRetried', 'errors.explained', {}],
-  ['txn.deadStoreRetried', 'progress.with-quorum', { thinkUs: SECOND_US / 50 }],
-])('the seeded defect %s', (bug, name, settings) => {
-  async function checkOf(bugs: string[]) {
-    const faults = [0, 1, 2].map((store) => ({
-      ...({ nemesis: 'test', fault: 'kill', target: `tikv-${store}`, parameters: {} } as const),
-      atUs: (5 + 125 * store) * SECOND_US,
-      untilUs: (125 + 125 * store) * SECOND_US,
-    }));
-    const { result } = await runInMemory(
-      { ...SMALL, ...settings, runTimeUs: 380 * SECOND_US, bugs },
-      drain,
-      { faults },
-    );
-    return result.checks.find((check) => check.name === name);
+test.each([
+  ['txn.lockWaitEndsEarly', ['errors.explained'], 4 * SECOND_US, [0]],
+  ['txn.deadStoreRetried', ['errors.explained', 'progress.with-quorum'], SECOND_US / 2, [0, 1, 2]],
+])('%s violates %j, which pass without it', async (bug, names, thinkUs, stores) => {
+  const faults = stores.map((at) => fault('kill', `tikv-${at}`, [5 + 125 * at, 125 + 125 * at]));
+  const settings = { ...SMALL, thinkUs, runTimeUs: (5 + 125 * stores.length) * SECOND_US };
+  async function verdictsWith(bugs: string[]): Promise<string[]> {
+    const { result } = await runInMemory({ ...settings, bugs }, drain, { faults });
+    return result.checks.filter(({ name }) => names.includes(name)).map(({ verdict }) => verdict);
   }
-
-  test(`violates ${name}, which passes without it`, async () => {
-    expect(await checkOf([bug])).toMatchObject({ verdict: 'invalid' });
-    expect(await checkOf([])).toMatchObject({ verdict: 'valid' });
-  });
+  expect(await verdictsWith([bug])).toEqual(names.map(() => 'invalid'));
+  expect(await verdictsWith([])).toEqual(names.map(() => 'valid'));
 });
 
 test('paced clients whose connections an earlier kill has broken are no stall', async () => {

@@ -35,6 +35,7 @@ export function tuneCompiler(): void {
  * take longer to optimize than they ever run.
  */
 export function optimiseLate(): void {
+  if (IS_NODE_20) setFlagsFromString('--interrupt-budget=500000');
   if (!KNOWS_ALL_FLAGS) return;
   setFlagsFromString('--invocation-count-for-maglev=1000');
   setFlagsFromString('--invocation-count-for-turbofan=20000');

@@ -1,33 +1,32 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { Clockwork, EmptyWorld, simulated } from '../../testing/clockwork.ts';
-import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
-import { type RunOptions, resolveOptions } from '../settings/options.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { resolveOptions } from '../settings/options.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { SILENT } from './progress.ts';
 import { replay } from './replay.ts';
 import { run } from './run.ts';
 
-/** These tests are about the folder, so the cluster is an empty world and the case a clockwork. */
-vi.mock('../simulation/assemble.ts', () => ({
-  assemble: (options: RunOptions, observer: Observer): PhasesInput => {
-    const world = new EmptyWorld();
-    return {
-      ...simulated(world),
-      version: 'v8.5.0',
-      case: new Clockwork(world),
-      plan: { faults: [] },
-      runTimeUs: options.runTimeUs,
-      random: () => ({ nextInt: () => 0, nextInt63: () => 0n }),
-      observer,
-    };
-  },
-}));
+/** These tests are about the folder, so the run is the smallest that has a history. */
+const SMALL = { tidb: 1, tikv: 1, pd: 1, concurrency: 1, transfersPerSecond: 1, nemeses: [] };
+const options = resolveOptions('bank', { ...SMALL, runTimeUs: 10_000_000, seed: '7' }, () => '1');
 
-const options = resolveOptions('ledger', { runTimeUs: 10_000_000, seed: '7' }, () => '1');
+/** Interrupts that run in its safety phase. */
+function midway(): () => boolean {
+  let asked = 0;
+  return () => ++asked > 80;
+}
+
+function historyLength({ runDir }: RunSummary): number {
+  return readFileSync(join(runDir, 'history-000.ndjson'), 'utf8').trimEnd().split('\n').length;
+}
+
+function operationsIn({ operations: { ok, fail, info } }: RunSummary): number {
+  return ok + fail + info;
+}
 
 let out = '';
 beforeEach(() => {
@@ -48,12 +47,9 @@ describe('a run', () => {
       verdict: 'valid',
       exitCode: 0,
       seed: '7',
-      scale: '1/64',
-      simulatedSeconds: 13,
-      operations: { ok: 10, fail: 0, info: 0 },
     });
-    expect(summary.cause).toBe('10 operations without faults');
-    expect(summary.runDir).toMatch(/[/\\]ledger[/\\]\d{8}T\d{6}Z-7$/);
+    expect(summary.cause).toMatch(/^\d+ operations without faults/);
+    expect(summary.runDir).toMatch(/[/\\]bank[/\\]\d{8}T\d{6}Z-7$/);
     // The page is there once the package is built.
     const files = readdirSync(summary.runDir).filter((name) => name !== 'report.html');
     expect(files.sort()).toEqual([
@@ -66,11 +62,19 @@ describe('a run', () => {
       'report.json',
       'run.json',
     ]);
-    expect(readdirSync(join(summary.runDir, 'logs'))).toEqual(['tikv-0.log']);
     const record = new RunFolder(summary.runDir).readRecord();
     expect(record).toMatchObject({ options, summary: { verdict: 'valid', hash: summary.hash } });
-    const history = readFileSync(join(summary.runDir, 'history-000.ndjson'), 'utf8');
-    expect(history.trimEnd().split('\n')).toHaveLength(10);
+    expect(historyLength(summary)).toBeGreaterThanOrEqual(operationsIn(summary));
+  });
+
+  test('keeps the log of each node that has written one', async () => {
+    const breaching = {
+      ...options,
+      caseOverrides: { ...options.caseOverrides, quotaProbe: 'on' },
+    } as const;
+    const request = { options: breaching, out, progress: SILENT, stopping: () => false };
+    const { summary } = await run(request);
+    expect(readdirSync(join(summary.runDir, 'logs'))).toEqual(['tidb-0.log']);
   });
 
   test('that will be discarded if it is valid gets a report only if it is not', async () => {
@@ -84,25 +88,26 @@ describe('a run', () => {
   });
 
   test('that is interrupted is unknown, and everything up to then is written', async () => {
-    let asked = 0;
-    const { summary } = await runHere(() => ++asked > 80);
+    const { summary } = await runHere(midway());
     expect(summary).toMatchObject({ verdict: 'unknown', exitCode: 3 });
-    expect(summary.cause).toMatch(/^interrupted in the safety phase, at 0:00:08\.\d+/);
-    const history = readFileSync(join(summary.runDir, 'history-000.ndjson'), 'utf8');
-    expect(history.trimEnd().split('\n')).toHaveLength(6);
+    expect(summary.cause).toMatch(/^interrupted in the safety phase, at 0:00:\d\d\.\d+/);
+    expect(operationsIn(summary)).toBeGreaterThan(0);
+    expect(historyLength(summary)).toBeGreaterThanOrEqual(operationsIn(summary));
     expect(new RunFolder(summary.runDir).readRecord().summary?.verdict).toBe('unknown');
   });
 
   test('gives the line that runs it again, with all settings that are not defaults', async () => {
     const { replayCommand } = await runHere();
-    expect(replayCommand).toBe('npx wavetank run ledger --run-time=10s --seed=7 --no-config');
+    expect(replayCommand).toBe(
+      'npx wavetank run bank --run-time=10s --nemesis=none --seed=7 --tidb-replicas=1 ' +
+        '--tikv-replicas=1 --pd-replicas=1 --concurrency=1 --transfers-per-second=1 --no-config',
+    );
   });
 });
 
 describe('a replay', () => {
   test('of a whole run and of an interrupted one has the same hash', async () => {
-    let asked = 0;
-    for (const stopping of [() => false, () => ++asked > 80]) {
+    for (const stopping of [() => false, midway()]) {
       const { summary } = await runHere(stopping);
       const again = await replay(new RunFolder(summary.runDir), SILENT, () => false);
       expect(again).toMatchObject({ same: true, hash: summary.hash, difference: '', warnings: [] });

@@ -48,6 +48,7 @@ import { run } from './run.ts';
 const CAUSE = /^the checker itself failed: .*a slip/;
 const SMALL: Settings = {
   runTimeUs: 20 * SECOND_US,
+  accounts: 50,
   concurrency: 2,
   transfersPerSecond: 1,
   quotaProbe: 'off',
@@ -178,7 +179,10 @@ test.each<[string, { readonly prototype: object }, string, readonly string[]]>([
   ['the memory audit', MemoryAuditLog, 'compared', ['quota.audit', 'quota.overshoot']],
 ])('under memory pressure, so does an exception in %s', async (_, owner, method, names) => {
   breakMethod(owner, method);
-  expectOnlyFailed(await smallRun({ quotaProbe: 'on', runTimeUs: 2 * SECOND_US }), names);
+  expectOnlyFailed(
+    await smallRun({ quotaProbe: 'on', accounts: 3000, runTimeUs: 2 * SECOND_US }),
+    names,
+  );
 });
 
 test('an exception in an invariant ends the run, whose other checks have results', async () => {

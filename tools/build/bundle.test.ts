@@ -17,7 +17,8 @@ const SETTINGS = {
   accounts: 3,
   concurrency: 1,
   scaleDenominator: 1024,
-};
+  quotaProbe: 'off',
+} as const;
 
 /** esbuild names each module in a comment. */
 const BUNDLED_PACKAGE = /^\/\/ \S*node_modules\/((?:@[\w.-]+\/)?[\w.-]+)\//gm;
@@ -74,7 +75,7 @@ describe('the bundled program', () => {
   });
 
   test('gives the same trace as the unbundled modules, and writes its report', async () => {
-    const small = ['--accounts=3', '--concurrency=1', '--scale=1/1024'];
+    const small = ['--accounts=3', '--concurrency=1', '--scale=1/1024', '--quota-probe=off'];
     const flags = ['--run-time=2s', '--nemesis=short_kill_tikv_1node', ...small, '--seed=7'];
     const run = await wavetank('run', 'ledger', ...flags, '--json', '--no-config');
     const summary = JSON.parse(run.stdout) as { hash: string; runDir: string };

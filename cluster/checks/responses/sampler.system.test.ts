@@ -13,6 +13,7 @@ test('the fifth hour of a ledger run is checked like its first minute', async ()
     accounts: 10,
     concurrency: 1,
     transfersPerSecond: 0.1,
+    intervalUs: MINUTE_US / 2,
     quotaProbe: 'off',
   } as const;
   const nodes = { pd: 1, tikv: 1, tidb: 1, nemeses: [] };
