@@ -39,8 +39,8 @@ const REGRESSIONS: readonly Regression[] = [
   {
     name: 'memory of the verification',
     soak: [
-      'ledger --preset=oom --nemesis=short_kill_pd_leader --run-time=20s --interval=3s',
-      '--transfers-per-second=8 --accounts=50 --concurrency=8 --mem-quota=16MB --quota-probe=off',
+      'ledger --preset=oom --nemesis=short_kill_pd_leader --run-time=30s --interval=3s',
+      '--transfers-per-second=6 --mem-quota=16MB --quota-probe=off',
     ].join(' '),
     seeds: 16,
     edits: [
