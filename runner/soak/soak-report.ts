@@ -1,4 +1,5 @@
 import { join, resolve } from 'node:path';
+import { median, sum } from 'simple-statistics';
 import { count, counted } from '../../base/counted.ts';
 import { formatCommand, quoted } from '../../base/format-command.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
@@ -177,6 +178,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   // Without a result, a soak says nothing about whether a failure is gone.
   const notSeen = history && bound.judged > 0 ? notSeenIn(distinct(violations), history) : [];
   const counters = results.map((result) => result.counters).filter((own) => own !== undefined);
+  const speeds = results.flatMap(speedOf);
   return {
     schema: 'wavetank.soak/1',
     ...verdictOfSoak(end, tolerance),
@@ -195,7 +197,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     },
     simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
     wallSeconds: end.wallSeconds,
-    speedMedian: median(results.flatMap(speedOf)),
+    speedMedian: speeds.length === 0 ? 0 : median(speeds),
     harms: harmsOf(violations),
     failures,
     ...expectedOfSoak(results),
@@ -322,15 +324,4 @@ function boundOf(results: readonly SeedResult[]): FailureBound {
 
 function speedOf({ simulatedSeconds, wallSeconds }: SeedResult): number[] {
   return wallSeconds > 0 ? [simulatedSeconds / wallSeconds] : [];
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}
-
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const upper = sorted[Math.floor(sorted.length / 2)] ?? 0;
-  const lower = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
-  return (lower + upper) / 2;
 }

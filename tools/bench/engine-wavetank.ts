@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { median } from 'simple-statistics';
 import { createLedger, READ_FROM_TIKV, VERIFY } from '../../cases/ledger/ledger-sql.ts';
 import type { PrimaryKey } from '../../cases/shared/workload-table.ts';
 import { createCluster } from '../../cluster/cluster.ts';
@@ -8,7 +9,6 @@ import type { LoadableCluster } from '../../cluster/surface.ts';
 import { drain } from '../../runner/run/drain.ts';
 import {
   type EngineResult,
-  median,
   ownCoreSeconds,
   ownPeakMib,
   PEER_COLUMNS,

@@ -55,11 +55,6 @@ function isEnough(seconds: readonly number[]): boolean {
   return spent >= ENOUGH_SECONDS || seconds.length >= MAX_RUNS;
 }
 
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[sorted.length >> 1] as number;
-}
-
 export function ownCoreSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;

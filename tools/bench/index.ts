@@ -12,11 +12,11 @@
 
 import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
+import { median } from 'simple-statistics';
 import { tuneCompiler } from '../../runner/run/compiler.ts';
 import { unknownName } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type EngineName, runEngine } from './analytic.ts';
-import { median } from './engine.ts';
 import type { Figures } from './figures.ts';
 import { describeGrowth } from './long-run.ts';
 import { inOwnProcess } from './own-process.ts';
