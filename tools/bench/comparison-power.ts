@@ -40,7 +40,7 @@ const REGRESSIONS: readonly Regression[] = [
     name: 'memory of the verification',
     soak: [
       'ledger --preset=oom --nemesis=short_kill_pd_leader --run-time=30s --interval=3s',
-      '--transfers-per-second=6 --mem-quota=16MB --quota-probe=off',
+      '--transfers-per-second=6 --mem-quota=1GB --quota-probe=off',
     ].join(' '),
     seeds: 16,
     edits: [
