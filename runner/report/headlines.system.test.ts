@@ -54,6 +54,13 @@ function opensOnItsStep({ headline, sequence, firstViolation }: RunReport): bool
   return opened.atUs <= stepUs && stepUs <= untilUs;
 }
 
+/** Evidence without a transaction shows the one statement that met the step, if there was any. */
+function namesToDraw({ headline, retraced }: RunReport): string[] {
+  const { transactions = [] } = headline?.evidence ?? {};
+  if (transactions.length > 0) return transactions.map(({ name }) => name).sort();
+  return retraced?.steps[0]?.who.match(/^connection \d+/g) ?? [];
+}
+
 test('a transaction that commits below its own read is drawn once, with both roles', async () => {
   const settings = { runTimeUs: 1e6, nemeses: [], concurrency: 1, bugs: ['txn.commitsAtStart'] };
   const options = resolveOptions('list-append', settings, () => '1');
@@ -91,7 +98,7 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     expect(drawnTwice(sequence)).toEqual([]);
     const starts = transactions.flatMap(({ startTs }) => startTs ?? []);
     expect(starts).toEqual([...new Set(starts)]);
-    const names = transactions.map(({ name }) => name).sort();
+    const names = namesToDraw(report);
     const drawn = sequence?.events.flatMap(({ transaction }) => transaction ?? []) ?? [];
     if (retraced !== undefined) expect([...new Set(drawn)].sort()).toEqual(names);
     if (headline?.suspect !== undefined)
