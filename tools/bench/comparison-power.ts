@@ -42,7 +42,7 @@ const REGRESSIONS: readonly Regression[] = [
       'ledger --preset=oom --nemesis=short_kill_pd_leader --run-time=30s --interval=3s',
       '--transfers-per-second=6 --mem-quota=1GB --quota-probe=off',
     ].join(' '),
-    seeds: 16,
+    seeds: 32,
     edits: [
       ['Math.ceil(capacity / 8) + capacity * cell + cell;', '2 * (capacity * cell + cell);'],
       ['bitmap + offsets + grownCapacity(', '2 * (bitmap + offsets) + 2 * grownCapacity('],
