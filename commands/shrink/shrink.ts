@@ -118,9 +118,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     return found;
   };
   try {
-    // After a fix or an upgrade the failure may be gone or elsewhere: look first, if that is cheap.
-    const share = SHARE_OF_FIRST_RUN[traceChange === undefined ? 'same' : 'other'];
-    const looksFirst = wallSeconds * 1000 < time * share;
+    const looksFirst = wallSeconds * 1000 < time * shareOfFirstRun(traceChange);
     const first = looksFirst ? await confirm(trials, start, failedCheck, explaining) : start;
     if ('failedCheck' in first) return first;
     const reduced = await reduce(first, firstFailing, () => reducing.aborted);
@@ -168,6 +166,11 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     limits.cancel();
     await trials.close();
   }
+}
+
+/** After a fix or an upgrade the failure may be gone, so a cheap run is first repeated as it is. */
+function shareOfFirstRun(traceChange: TraceChange | undefined): number {
+  return traceChange === undefined ? SHARE_OF_FIRST_RUN.same : SHARE_OF_FIRST_RUN.other;
 }
 
 /** Renders the run's page again, which then shows the shrunk run. A running run does so itself. */
