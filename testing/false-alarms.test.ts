@@ -6,10 +6,15 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { compose } from '../checker/checker.ts';
+import type { ExecutionRecord } from '../checker/contract/execution.ts';
+import { judge } from '../checker/contract/judge.ts';
 import { QuotaChecker } from '../checker/quota/quota-checker.ts';
 import type { ActionEvent } from '../cluster/tidb/index.ts';
+import { ClientReports } from '../runner/phases/client-reports.ts';
 import { drain } from '../runner/run/drain.ts';
 import type { Settings } from '../runner/settings/settings.ts';
+import { SimulatedConnection } from '../runner/simulation/simulated-connection.ts';
+import { SIMULATION } from '../runner/simulation/target.ts';
 import { runBasicSearch } from './basic-search.ts';
 import { runInMemory } from './run-in-memory.ts';
 import { SimulatedSql } from './sql/simulated-sql.ts';
@@ -88,6 +93,26 @@ test('an aggregation has no chance to spill when a forced event lowers the quota
     untried.some(({ action, bytes = 0 }) => action === 'agg-spill' && consumed - bytes < quota);
   expect(result.memory?.actions.some(seemsNeedless)).toBe(true);
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+});
+
+test('a Sort that is due to spill shields other operators until its rows are read', async () => {
+  const sql = new SimulatedSql();
+  const session = await sql.connect();
+  const rows = Array.from({ length: 4000 }, (_, id) => `(${id}, REPEAT('x', 2000))`);
+  await sql.execute(session, 'CREATE TABLE t (id INT PRIMARY KEY, v TEXT)');
+  await sql.execute(session, `INSERT INTO t VALUES ${rows.join()}`);
+  const query =
+    'SELECT /*+ MERGE_JOIN(a, b) */ COUNT(*) FROM (SELECT v, id + 1 k FROM t) a ' +
+    'JOIN (SELECT v, id + 2 k FROM t WHERE id < 200) b ON a.k = b.k AND a.v >= b.v';
+  const reports = new ClientReports(sql.cluster, SIMULATION.guarantees);
+  const connection = new SimulatedConnection(sql.cluster, reports, session, 'tidb-0');
+  const figures = await connection.measure({ sql: query }, async () => {
+    await sql.execute(session, `SET tidb_mem_quota_query = ${2 ** 21}`);
+  });
+  await sql.execute(session, query);
+  const record: ExecutionRecord = { sql: query, ending: 'spilled', ...(await figures()) };
+  expect(judge({ ...record, shieldedBytes: 0 })).toMatchObject([{ rule: 'quota.enforced' }]);
+  expect(judge(record)).toEqual([]);
 });
 
 test('foreign keys are checked under EXPLAIN ANALYZE, and undone rows are tracked', async () => {

@@ -187,6 +187,11 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly spinning?: string;
   /** Only on the simulation: the time since its last allocation minus the stores' queue time. */
   readonly idleSeconds?: number;
+  /**
+   * Only on the simulation: the most that other operators held above the quota while a Sort or TopN
+   * was due to spill. As in TiDB, no other action runs during that time.
+   */
+  readonly shieldedBytes?: number;
   readonly liveMemory?: LiveMemory;
   /** Absent on the simulation, whose nodes audit their trackers themselves. */
   readonly accounting?: Accounting;

@@ -300,22 +300,23 @@ function leaks(record: ExecutionRecord): ContractViolation[] {
  * quota, together with the somewhat larger copy that an operator makes of it. A cancelled statement
  * has no such bound: its peak includes all responses that were in flight.
  */
-function allowedPeak(quotaBytes: number): number {
-  return quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB;
+function allowedPeak({ quotaBytes, shieldedBytes = 0 }: ExecutionRecord): number {
+  return shieldedBytes + (quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB);
 }
 
-export function isFarAboveQuota({ quotaBytes, memoryBytes = 0 }: ExecutionRecord): boolean {
-  return quotaBytes > 0 && memoryBytes > allowedPeak(quotaBytes);
+export function isFarAboveQuota(record: ExecutionRecord): boolean {
+  const { quotaBytes, memoryBytes = 0 } = record;
+  return quotaBytes > 0 && memoryBytes > allowedPeak(record);
 }
 
 /** Whether a peak is so near the bound that a reader would dismiss it as an example. */
 export function isMarginalExcess(record: ExecutionRecord): boolean {
-  const { quotaBytes, memoryBytes = 0 } = record;
-  return isFarAboveQuota(record) && memoryBytes < 1.5 * allowedPeak(quotaBytes);
+  const { memoryBytes = 0 } = record;
+  return isFarAboveQuota(record) && memoryBytes < 1.5 * allowedPeak(record);
 }
 
 function unenforcedQuota(record: ExecutionRecord): ContractViolation | undefined {
-  const { quotaBytes, memoryBytes = 0, enforcement } = record;
+  const { memoryBytes = 0, enforcement } = record;
   if (enforcement !== 'cancels' || !hasResult(record) || !isFarAboveQuota(record)) return undefined;
   return {
     kind: 'excess memory',
@@ -323,7 +324,7 @@ function unenforcedQuota(record: ExecutionRecord): ContractViolation | undefined
     symptom: 'not cancelled',
     suspects: spillActionsAmong(record.operators, record.spilledBy),
     former: { symptom: 'not cancelled', suspects: suspectsOf(record) },
-    expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(quotaBytes))}`,
+    expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(record))}`,
     observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
     caveat: record.peakCaveat,
   };

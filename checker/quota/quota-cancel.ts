@@ -224,7 +224,7 @@ export function checkNoNeedlessCancel(
   for (const statement of statements) {
     const { cancel, sql } = statement;
     const needless = cancel && whyNeedless(cancel, hardFirst);
-    if (!needless) continue;
+    if (!needless || followedFailure(statement, cancel)) continue;
     blame(collector, statement, cancel.atUs, {
       rule: 'quota.no-needless-cancel',
       text: say`cancelled ${needless}${sqlDetail(sql)}`,
@@ -233,6 +233,16 @@ export function checkNoNeedlessCancel(
     });
   }
   return statements.filter(({ cancel }) => cancel !== undefined).length;
+}
+
+/**
+ * A statement that fails closes its operators, which release their memory and drop their actions. A
+ * worker that was waiting for the action mutex then reaches the cancellation, which does not check
+ * the quota again. Source: TiDB `Tracker.Consume`, `PanicOnExceed`.
+ */
+function followedFailure({ errorText = '' }: Episode, { consumed, quota }: ActionEvent): boolean {
+  const isOwnError = [OLD, QUERY].some(({ text }) => errorText.startsWith(text));
+  return consumed < quota && errorText !== '' && !isOwnError;
 }
 
 /** Whether HashAgg reached its soft limit, large enough to spill, before the quota was exceeded. */

@@ -387,6 +387,12 @@ describe('no needless cancellation', () => {
     const actions = [act('cancel', { consumed: 15 * MIB })];
     expect(outcomeOf('no-needless-cancel', { actions })).toContain('cancelled below its quota');
   });
+
+  it('is satisfied if a waiting worker is cancelled after its statement has failed', () => {
+    const actions = [act('cancel', { consumed: 0 })];
+    const statements = [statement({ errorText: 'Out Of Quota For Local Temporary Space!' })];
+    expect(outcomeOf('no-needless-cancel', { actions, statements })).toBe('valid');
+  });
 });
 
 describe('temporary storage', () => {

@@ -95,6 +95,7 @@ export class SimulatedConnection implements ObservedConnection {
     const sent = { sql, connection: this.session.id, beganUs: this.nowUs(), ...(node && { node }) };
     return async () => {
       const { memoryBytes, diskBytes, allocations, wasForced, idleUs, settings } = probe;
+      const { shieldedBytes } = probe;
       return {
         quotaBytes: Math.max(0, settings.quotaBytes),
         enforcement: enforcementOf(settings),
@@ -102,6 +103,7 @@ export class SimulatedConnection implements ObservedConnection {
         memoryBytes,
         diskBytes,
         idleSeconds: Math.floor(idleUs / SECOND_US),
+        ...(shieldedBytes > 0 && { shieldedBytes }),
         ...(allocations > 0 && { allocations, wasForced }),
       };
     };

@@ -14,6 +14,7 @@ export interface StatementFigures
     | 'diskBytes'
     | 'liveMemory'
     | 'idleSeconds'
+    | 'shieldedBytes'
     | 'hasWriteBuffer'
     | 'sent'
     | 'accounting'

@@ -25,6 +25,8 @@ export class AllocationProbe {
   /** Peak bytes, as of the statement's latest allocation or its end. */
   memoryBytes = 0;
   diskBytes = 0;
+  /** The most that other operators held above the quota while one was due to spill. */
+  shieldedBytes = 0;
   /** The session's settings when the probe was placed. */
   settings = { quotaBytes: 0, cancels: false, throttles: false };
   private allocatedUs: number;

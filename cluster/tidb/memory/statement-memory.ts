@@ -67,6 +67,8 @@ export interface StatementMemory extends RecoverContext {
   onReaderChange(change: 1 | -1, tokens?: number): void;
   /** Records rows that were spilled when no action had requested it. */
   onUnaskedSpill(rows: number): void;
+  /** Other operators are `bytes` above the quota, and a pending spill has absorbed the trigger. */
+  onShielded(bytes: number): void;
   /** Consecutive spills of row containers that could not bring the statement below its quota. */
   futileSpills: number;
 
