@@ -17,9 +17,10 @@ interface RunningNoteProps extends Running {
 export function RunningNote({ what, updatedAt }: RunningNoteProps): JSX.Element {
   const [isPaused, setPaused] = useState(false);
   useEffect(() => (isPaused ? undefined : reloadWhenIdle()), [isPaused]);
+  // The age is measured once, because a paused page knows nothing about later updates.
+  const [loadedAt] = useState(() => Date.now());
   const updated = new Date(updatedAt);
-  // Measured at loading: a paused page knows nothing about later updates.
-  const isStale = performance.timeOrigin - updated.getTime() > STALE_MS;
+  const isStale = loadedAt - updated.getTime() > STALE_MS;
   const text = isStale
     ? `This ${what} has not been updated since ${updated.toLocaleString()}. Its process was ` +
       'probably killed or suspended, or this page is a copy. The results are incomplete.'
