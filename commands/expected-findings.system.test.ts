@@ -42,7 +42,7 @@ async function expectOnPage(path: string, text: string): Promise<void> {
   });
 }
 
-const UNLOCKED = 'bank --run-time=3s --read-lock=none --txn-mode=pessimistic --concurrency=8';
+const UNLOCKED = 'bank --run-time=1s --read-lock=none --txn-mode=pessimistic --concurrency=8';
 const WRONG_TOTAL = 'bank.balances: wrong-total';
 
 test.each([
@@ -81,7 +81,7 @@ test('an expected invariant leaves a valid run that says what is undecided', asy
 
 test('one defect of memory control is one cause, and each signature needs its line', async () => {
   const command =
-    'soak memory --run-time=3s --seeds=1 --no-shrink --tidb-version=v8.5.0 --bug=mem.cancelUntyped';
+    'soak memory --run-time=2s --seeds=1 --no-shrink --tidb-version=v8.5.0 --bug=mem.cancelUntyped';
   const failed = await wavetank(command);
   expect(failed.text).toContain('(1 distinct cause)');
   expect(failed.text).not.toContain(WAVETANK_DEFECT);

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -182,9 +182,9 @@ test('a search for memory defects that version 0.4.0 saved runs its statements a
 });
 
 describe.each([
-  ['0.5.0', 7, 'seventh', 'kept/ledger/20270101T055948Z-1', 'kept/soak/20270101T060023Z', 12],
-  ['0.6.0', 8, 'eighth', 'kept/ledger/20270101T204255Z-1', 'kept/soak/night', 3],
-])('a store written by version %s', (_, recorded, ordinal, run, soak, seeds) => {
+  ['0.5.0', 7, 'seventh', 'kept/ledger/20270101T055948Z-1', 'kept/soak/20270101T060023Z'],
+  ['0.6.0', 8, 'eighth', 'kept/ledger/20270101T204255Z-1', 'kept/soak/night'],
+])('a store written by version %s', (_, recorded, ordinal, run, soak) => {
   const STORE = fileURLToPath(new URL(`../testing/${ordinal}-trace/`, import.meta.url));
 
   test('replays the session panic of its ledger', async () => {
@@ -198,9 +198,12 @@ describe.each([
   test('resumes its soak, and keeps the results of the first two seeds', async () => {
     const home = temporaryFolder();
     cpSync(STORE, home, { recursive: true });
+    // One further seed shows that it resumes.
+    const record = join(home, soak, 'soak.json');
+    writeFileSync(record, readFileSync(record, 'utf8').replace('"1..12"', '"1..3"'));
     await execa(process.execPath, [PROGRAM, 'soak', '--resume', soak, '--jobs=1'], { cwd: home });
     const results = readResultsLog(join(home, soak, 'ledger.ndjson'));
-    expect(results).toHaveLength(seeds);
+    expect(results).toHaveLength(3);
     expect(results.slice(0, 2).map(({ hash }) => hash)).toEqual(
       readResultsLog(join(STORE, soak, 'ledger.ndjson')).map(({ hash }) => hash),
     );

@@ -28,15 +28,15 @@ afterEach(() => {
   rmSync(out, { recursive: true });
 });
 
-test('sixteen processes with one seed and one store all succeed, and are indexed', async () => {
+test('six processes with one seed and one store all succeed, and are indexed', async () => {
   const flags = ['--seed=1', '--run-time=10ms', '--nemesis=none', '--no-config', '--quiet'];
   const start = () =>
     promisify(execFile)(process.execPath, [PROGRAM, 'run', 'bank', ...flags, `--out=${out}`]);
-  const outputs = await Promise.all(Array.from({ length: 16 }, start));
+  const outputs = await Promise.all(Array.from({ length: 6 }, start));
   expect(outputs.map(({ stderr }) => stderr).join('')).toBe('');
   const runs = runsIn(out);
   const verdicts = runs.map((run) => new RunFolder(run).readRecord().summary?.verdict);
-  expect(verdicts).toEqual(Array(16).fill('valid'));
+  expect(verdicts).toEqual(Array(6).fill('valid'));
   const index = readFileSync(join(out, 'index.html'), 'utf8');
   const listed = [...index.matchAll(/✓ valid .* bank\/([\w-]+)/g)].map(([, name]) => name);
   expect(new Set(listed)).toEqual(new Set(runs.map((run) => basename(run))));

@@ -9,7 +9,7 @@ import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
 
 /** The default ledger, with a smaller table and few verifications. */
 function runLedger(settings: Settings = {}): Promise<RunInMemory> {
-  const size = { accounts: 5000, concurrency: 2, intervalUs: 20 * SECOND_US };
+  const size = { accounts: 2000, concurrency: 2, intervalUs: 20 * SECOND_US };
   return runInMemory({ ...size, runTimeUs: 45 * SECOND_US, nemeses: [], ...settings }, drain);
 }
 

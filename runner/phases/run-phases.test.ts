@@ -198,8 +198,8 @@ test('log lines have the time at which they were written', async () => {
 });
 
 test('a ledger that exceeds its quota is verified by a scan, and the check says so', async () => {
-  const tight = { concurrency: 2, memQuotaBytes: 2 ** 21, runTimeUs: SECOND_US, nemeses: [] };
-  const { verdict, result } = await runInMemory(tight, drain);
+  const tight = { accounts: 2000, concurrency: 2, memQuotaBytes: 2 ** 18, nemeses: [] };
+  const { verdict, result } = await runInMemory({ ...tight, runTimeUs: SECOND_US }, drain);
   expect(verdict.verdict).toBe('valid');
   const rate = result.checks.find(({ name }) => name === 'ledger.verification-rate');
   expect(JSON.stringify(rate)).toMatch(/1 of \d+ were summed by the client/);

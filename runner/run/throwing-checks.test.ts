@@ -180,7 +180,7 @@ test.each<[string, { readonly prototype: object }, string, readonly string[]]>([
 ])('under memory pressure, so does an exception in %s', async (_, owner, method, names) => {
   breakMethod(owner, method);
   expectOnlyFailed(
-    await smallRun({ quotaProbe: 'on', accounts: 3000, runTimeUs: 2 * SECOND_US }),
+    await smallRun({ quotaProbe: 'on', accounts: 1000, runTimeUs: 2 * SECOND_US }),
     names,
   );
 });

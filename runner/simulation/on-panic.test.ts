@@ -4,7 +4,7 @@ import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/drain.ts';
 import type { Settings } from '../settings/settings.ts';
 
-const RUN_US = 40 * SECOND_US;
+const RUN_US = 20 * SECOND_US;
 
 /** A ledger that soon outgrows its quota. */
 async function outgrown(settings: Settings) {

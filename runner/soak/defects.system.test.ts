@@ -12,7 +12,7 @@ async function violatedBy(seed: number, bugs: readonly string[]): Promise<string
   return failures.map(({ rule, check }) => rule || check);
 }
 
-test.each([
+const FOUND = [
   ['gc.skipsMergedRange', 29, 'liveness.transactions'],
   ['merge.stalePeerStays', 56, 'state.regions'],
   ['mem.sessionUnwatched', 1, 'quota.audit'],
@@ -22,10 +22,18 @@ test.each([
   ['mem.hintIgnoredByWrites', 23, 'quota.audit'],
   ['txn.slowAfterStoreReturns', 105, 'progress.recovery'],
   ['txn.slowWhileStoreIsDown', 105, 'progress.recovery'],
-])('a plain soak finds %s with seed %s, which passes without it', async (bug, seed, rule) => {
+] as const;
+
+test.each(FOUND)('a plain soak finds %s with seed %s', async (bug, seed, rule) => {
   expect(await violatedBy(seed, [bug])).toEqual([rule]);
-  expect(await violatedBy(seed, [])).toEqual([]);
 });
+
+test.each([...new Set(FOUND.map(([, seed]) => seed))])(
+  'seed %s passes without a defect',
+  async (seed) => {
+    expect(await violatedBy(seed, [])).toEqual([]);
+  },
+);
 
 test.each([
   ['a scheduler that is removed before etcd has stored it stays removed', 98_063_605],

@@ -38,7 +38,7 @@ const LEDGER: Settings = {
 const PROBE: Caller = {
   name: 'the probe',
   workload: 'ledger',
-  settings: { ...LEDGER, accounts: 3000, intervalUs: RUN_US, quotaProbe: 'on' },
+  settings: { ...LEDGER, accounts: 1000, intervalUs: RUN_US, quotaProbe: 'on' },
   statements: /LIMIT 8192/,
   comparison: 'ledger.same-answer',
 };

@@ -21,6 +21,8 @@ async function ledgerWith(
   const { port, source } = await server([], 'v8.5.0', 'SELECT 1');
   spoilServed(source, { act }, statements, 2 ** 29);
   const size = [
+    // The probe needs rows to breach a quota.
+    `--accounts=${probe === 'on' ? 1000 : 20}`,
     '--concurrency=2',
     '--transfers-per-second=20',
     '--run-time=500ms',
