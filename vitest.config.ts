@@ -43,8 +43,8 @@ const PROJECTS = [
   },
   {
     ...SHARED_PROCESS,
-    // These tests wait for servers and timeouts for almost half of their time.
-    ...workers(2),
+    // More than there are cores, because some wait.
+    ...workers(1.5),
     sequence: { groupOrder: 1 },
     name: 'system',
     include: [SYSTEM],
