@@ -25,7 +25,9 @@ export function processFault(act: 'kill' | 'powerCut' | 'pause'): FaultHandler {
       host.restart(id);
     },
     isActive: () => !host.isAlive(id) || (act === 'pause' && host.isPaused(id)),
-    isOver: () => host.isAlive(id) && !host.isPaused(id),
+    // A fault that follows an event can hit an added node, which a scale-in then removes.
+    isOver: () =>
+      host.isAlive(id) ? !host.isPaused(id) : !host.nodes().some((node) => node.id === id),
   }));
 }
 

@@ -150,6 +150,19 @@ test('a cluster grows by nodes of one component, and shrinks back', () => {
   expect(effect).toBe('added tikv-5, tikv-6');
 });
 
+test.each([
+  ['during the fault, which is then healed', 15, { tookEffect: true, healed: true }],
+  ['before the fault, which says so', 25, { note: 'tidb-5 is not in the cluster' }],
+])('a scale-in may remove the target of a kill %s', (_, atUs, record) => {
+  const host = new BareHost(NAMES);
+  const kill = { ...fault('kill', 'tidb-5'), atUs, untilUs: 30 };
+  const faults = [fault('scale_out', 'tidb', { count: 1 }), kill];
+  const injector = new Injector(simulatedSite(host), { faults }, 0);
+  host.advanceTo(200 * SECOND_US);
+  expect(injector.records()).toMatchObject([{ healed: true }, record]);
+  expect(host.nodes().map(({ name }) => name)).toEqual(NAMES);
+});
+
 describe('every nemesis', () => {
   const HOUR_US = 3600 * SECOND_US;
   const topology = topologyOf({ tidb: 2, tikv: 3, pd: 3 });

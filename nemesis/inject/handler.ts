@@ -86,8 +86,8 @@ export function onNode(
 function nodeFor(host: FaultHost, { parameters }: PlannedFault, name: string): NodeInfo | NotNow {
   if (!isRole(name)) {
     const node = host.nodes().find((candidate) => candidate.name === name);
-    if (node === undefined) throw new Error(`the plan names a node that does not exist: ${name}`);
-    return node;
+    // An event can aim a fault at an added node, which may leave before the fault begins.
+    return node ?? `${name} is not in the cluster`;
   }
   const leader = host.pdLeader();
   if (leader === undefined) return NO_HOLDER[name];
