@@ -160,6 +160,7 @@ test.each([
   const injector = new Injector(simulatedSite(host), { faults }, 0);
   host.advanceTo(200 * SECOND_US);
   expect(injector.records()).toMatchObject([{ healed: true }, record]);
+  expect(host.calls.join()).not.toContain('restart');
   expect(host.nodes().map(({ name }) => name)).toEqual(NAMES);
 });
 

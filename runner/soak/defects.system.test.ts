@@ -54,6 +54,7 @@ test.each([
   ['a stale wait-for edge expires before a statement has used all its retries', 64_011_407],
   ['an upsert from a join may change its row after the lock was lost', 65_002_596],
   ['a new leader may refuse reads for as long as all its appends are lost', 65_005_576],
+  ['a node that a scale-in has removed during a fault is not restarted', 72_021_222],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');
