@@ -2,7 +2,7 @@ import { checkOf, hasSubRules, partsOf, RULES, type RuleId } from '../rules/cata
 import { Collector } from '../rules/collector.ts';
 import { CHECKER_FAILED, CheckGuard } from '../rules/guard.ts';
 import { renderCause } from '../rules/render.ts';
-import { type StatedViolation, type Violation, violationOf } from '../rules/violation.ts';
+import { type ObservedViolation, type StatedViolation, violationOf } from '../rules/violation.ts';
 import type { CheckResult, RenderedViolation } from './checker.ts';
 
 /** The one form of every check: a rule of the catalogue and its parts, tested against an input. */
@@ -33,7 +33,7 @@ export class CheckCollector extends Collector {
   /** Why the check has failed itself, if it has. That outranks any other reason to be unknown. */
   failure: string | undefined = undefined;
   private unknownOutcome: Outcome | undefined = undefined;
-  private readonly lesser: Violation[] = [];
+  private readonly lesser: ObservedViolation[] = [];
 
   constructor(private readonly rule: RuleId) {
     super();
@@ -92,7 +92,7 @@ export class CheckCollector extends Collector {
   }
 }
 
-function withCause(violation: Violation): RenderedViolation {
+function withCause(violation: ObservedViolation): RenderedViolation {
   return { ...violation, cause: renderCause(violation) };
 }
 

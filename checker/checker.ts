@@ -16,14 +16,14 @@
 import { ranksLast } from '../rules/catalogue/index.ts';
 import type { RuleCounts } from '../rules/collector.ts';
 import type { Harm } from '../rules/harm.ts';
-import type { Violation } from '../rules/violation.ts';
+import type { ObservedViolation } from '../rules/violation.ts';
 import type { Op } from './history.ts';
 
 /** Ordered valid < unknown < invalid: the worst of several wins. */
 export type VerdictKind = 'valid' | 'unknown' | 'invalid';
 
 /** Result of one check. An invalid one has the fields of its earliest violation. */
-export interface CheckResult extends Partial<Violation> {
+export interface CheckResult extends Partial<ObservedViolation> {
   /** Name of the check, e.g. `ledger.causality-contiguous`. */
   readonly name: string;
   readonly verdict: VerdictKind;
@@ -55,7 +55,9 @@ export interface CheckResult extends Partial<Violation> {
   readonly expected?: readonly ExpectedViolation[];
 }
 
-export type RenderedViolation = Partial<Violation> & BriefViolation;
+/** A violation as the result of a check stores it. Earliest releases stored no evidence. */
+export type RenderedViolation = Partial<ObservedViolation> &
+  Pick<ObservedViolation, 'rule'> & { readonly cause: string };
 
 /** A violation that `expected-findings` accepts. */
 export interface ExpectedViolation {
@@ -65,11 +67,6 @@ export interface ExpectedViolation {
   readonly cause: string;
   /** What it means for users; absent for a finding, whose signature says that. */
   readonly harm?: Harm;
-}
-
-/** A violation without its evidence. */
-export interface BriefViolation extends Pick<Violation, 'rule' | 'atUs'> {
-  readonly cause: string;
 }
 
 /** The violations of a check, starting with the one that leads. */

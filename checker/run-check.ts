@@ -14,7 +14,7 @@ import { count } from '../base/counted.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { describeHarm } from '../rules/harm.ts';
 import type { RuleDeclaration } from '../rules/rule.ts';
-import type { ViolationSummary } from '../rules/violation.ts';
+import type { Violation } from '../rules/violation.ts';
 import type { ErrorSummary } from './causes/error-summary.ts';
 import type { CheckCollector } from './check.ts';
 import type { VerdictKind } from './checker.ts';
@@ -30,7 +30,7 @@ export interface RunCheck<Counted extends Counters = Counters> {
   /** The rule that it decides itself. */
   readonly rule?: OwnRule;
   /** Whether its row also shows the verdict on this rule of another check. */
-  covers?(rule: Pick<ViolationSummary, 'rule' | 'check' | 'component' | 'harm'>): boolean;
+  covers?(rule: Pick<Violation, 'rule' | 'check' | 'component' | 'harm'>): boolean;
   /** Called once for each run. */
   start(): StartedCheck<Counted>;
   /** Gets the counters of one run, or their sums over a soak. */
@@ -92,7 +92,7 @@ export interface PerformanceSamples {
 /** The verdicts of the checks that a row covers. */
 export interface RowStanding {
   /** The worst violation. In a soak it has its seed. */
-  readonly violation: (ViolationSummary & { readonly seed?: string }) | undefined;
+  readonly violation: (Violation & { readonly seed?: string }) | undefined;
   /** Number of runs that have these counters. */
   readonly runs: number;
   /** Of those, the runs in which one of the checks could not decide. */

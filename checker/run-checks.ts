@@ -2,7 +2,7 @@ import { clockMs } from '../base/virtual-time.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { partsOf } from '../rules/catalogue/index.ts';
 import type { Collector } from '../rules/collector.ts';
-import { NO_TIME, type Violation } from '../rules/violation.ts';
+import { NO_TIME, type ObservedViolation } from '../rules/violation.ts';
 import { type Check, type CheckCollector, defineCheck } from './check.ts';
 
 /** The cause of the undecided checks in a report that is saved during a run. */
@@ -28,7 +28,7 @@ export const COMPLETE_CHECK: Check<Completion> = defineCheck(
 
 interface Assertions {
   /** The violation that ended the run, if one did. */
-  readonly violation: Violation | undefined;
+  readonly violation: ObservedViolation | undefined;
   readonly events: number;
   /** The counts of the invariants. */
   readonly collector: Collector;

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { ViolationSummary } from '../rules/violation.ts';
+import type { Violation } from '../rules/violation.ts';
 import { withoutVerdict } from '../runner/store/signatures/violations.ts';
 import { sampleViolation } from '../testing/samples/sample-violation.ts';
 import { causesOf } from './causes.ts';
 import type { IndexedRun } from './model/store-index.ts';
 
-function violationsOf(verdict: IndexedRun['verdict'], signature: string): ViolationSummary[] {
+function violationsOf(verdict: IndexedRun['verdict'], signature: string): Violation[] {
   if (verdict === 'valid') return [];
   const violation = sampleViolation(signature, { cause: signature });
   return [verdict === 'invalid' ? violation : withoutVerdict('worker', signature)];

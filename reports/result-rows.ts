@@ -6,15 +6,15 @@ import { counted } from '../base/counted.ts';
 import { declarationOf, RUN_CHECKS } from '../checker/catalogue.ts';
 import type { Counters } from '../checker/counters.ts';
 import type { Described, ResultRow, RunCheck } from '../checker/run-check.ts';
+import type { Violation } from '../rules/violation.ts';
 import { worstFirst } from './failures/rank.ts';
-import type { SeenViolation } from './model/failure-group.ts';
 import type { ResultCounters } from './model/result-counters.ts';
 import { isCoveredBy } from './result-counters.ts';
 
 /** What a run or a soak has tested. */
 export interface Tested {
   readonly counters: ResultCounters;
-  readonly violations: readonly SeenViolation[];
+  readonly violations: readonly Violation[];
   /** What to call a panic that is no violation. */
   readonly expectedPanics?: string | undefined;
 }

@@ -1,7 +1,7 @@
 import { idsOf, RULES, type RuleId, type SkippingRuleId } from './catalogue/index.ts';
 import { CheckGuard } from './guard.ts';
 import { keyOf } from './identity.ts';
-import { NO_TIME, type StatedViolation, type Violation, violationOf } from './violation.ts';
+import { NO_TIME, type ObservedViolation, type StatedViolation, violationOf } from './violation.ts';
 
 /** Copies of this object share its shape, so `examined['raft.lease']++` is a field access. */
 const ZEROS = Object.fromEntries(idsOf(RULES).map((id) => [id, 0])) as Record<RuleId, number>;
@@ -25,7 +25,7 @@ export class Collector {
   readonly examined: Record<RuleId, number> = { ...ZEROS };
   readonly skipped: Record<SkippingRuleId, number> = { ...ZEROS };
   /** By identity. */
-  private readonly found = new Map<string, { earliest: Violation; count: number }>();
+  private readonly found = new Map<string, { earliest: ObservedViolation; count: number }>();
   private readonly guards = new Map<RuleId, CheckGuard>();
 
   /** A guard for the code that reports to this collector for some checks. */
@@ -52,7 +52,7 @@ export class Collector {
   }
 
   /** The earliest violation of each rule and variant, in order of time. */
-  get violations(): Violation[] {
+  get violations(): ObservedViolation[] {
     const all = [...this.found.values()].map(({ earliest }) => earliest);
     return all.sort((a, b) => (timeOf(a) === timeOf(b) ? 0 : timeOf(a) - timeOf(b)));
   }
@@ -83,7 +83,7 @@ export class Collector {
       if (rules.includes(earliest.rule)) this.keep(earliest, count);
   }
 
-  private keep(violation: Violation, times: number): void {
+  private keep(violation: ObservedViolation, times: number): void {
     const key = keyOf(violation);
     const { earliest = violation, count = 0 } = this.found.get(key) ?? {};
     const isEarlier = timeOf(violation) < timeOf(earliest);
@@ -91,6 +91,6 @@ export class Collector {
   }
 }
 
-function timeOf({ atUs = NO_TIME }: Violation): number {
+function timeOf({ atUs = NO_TIME }: ObservedViolation): number {
   return atUs;
 }

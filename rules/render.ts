@@ -5,7 +5,7 @@ import { clockMs, span } from '../base/virtual-time.ts';
 import { isInvariant, mainRuleOf } from './catalogue/index.ts';
 import type { Evidence } from './evidence.ts';
 import type { Message, NodePart, Part } from './message.ts';
-import type { Violation } from './violation.ts';
+import type { ObservedViolation } from './violation.ts';
 
 type Names = Pick<Evidence, 'transactions'>;
 
@@ -20,7 +20,7 @@ export function render(message: Message, names: Names = {}): string {
 
 /** The line of a failed check: with details, the name of an invariant, and the number of others. */
 export function renderCause(
-  { rule, message, evidence }: Pick<Violation, 'rule' | 'message' | 'evidence'>,
+  { rule, message, evidence }: Pick<ObservedViolation, 'rule' | 'message' | 'evidence'>,
   violations = 1,
 ): string {
   const invariant = isInvariant(rule) ? `${mainRuleOf(rule)}: ` : '';

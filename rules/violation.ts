@@ -1,6 +1,7 @@
 /**
- * A violation is data: a rule, a time, the evidence, and a message with typed parts. Only
- * `render.ts` turns it into English. Soaks, `shrink` and diagrams read the rule and the evidence.
+ * A check observes a violation as data: a rule, a time, the evidence, and a message with typed
+ * parts. Only `render.ts` turns that into English. The evidence stays with the result of the check.
+ * Everything after that, from the run to the index, works with `Violation` and with groups of it.
  */
 import { isSubRule, RULES, type RuleId } from './catalogue/index.ts';
 import type { ChainExcerpt, Component, Evidence } from './evidence.ts';
@@ -8,8 +9,8 @@ import type { Harm } from './harm.ts';
 import type { ViolationIdentity } from './identity.ts';
 import type { Message } from './message.ts';
 
-/** A violated rule. It is plain data, which is saved as JSON. */
-export interface Violation extends Pick<ViolationIdentity, 'site'> {
+/** A violated rule with its evidence. It is plain data, which is saved as JSON. */
+export interface ObservedViolation extends Pick<ViolationIdentity, 'site'> {
   readonly rule: RuleId;
   /** Virtual time, if it is known. */
   readonly atUs?: number;
@@ -29,7 +30,7 @@ export interface Violation extends Pick<ViolationIdentity, 'site'> {
 }
 
 /** A violation as its site states it, without the parts that follow from its rule. */
-export type StatedViolation = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
+export type StatedViolation = Omit<ObservedViolation, 'rule' | 'atUs' | 'evidence'> & {
   readonly evidence: Omit<Evidence, 'component'> & Partial<Pick<Evidence, 'component'>>;
 };
 
@@ -37,7 +38,7 @@ export type StatedViolation = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
  * A violation as every result lists it, without its evidence. If a run has no verdict, the reason
  * takes this form too, without a harm.
  */
-export interface ViolationSummary extends ViolationIdentity {
+export interface Violation extends ViolationIdentity {
   /** The rule and the variant as one text. */
   readonly signature: string;
   /** Name of the check that reported it. */
@@ -54,12 +55,20 @@ export interface ViolationSummary extends ViolationIdentity {
   readonly isExpected?: true;
   /** Present if the replay of the run has traced the first violation to this one. */
   readonly isTraced?: true;
+  /** Its seed. Absent in a single run, and if an earlier release did not record it. */
+  readonly seed?: string;
+  /** The run folder of that seed, relative to the soak folder; empty if it was not saved. */
+  readonly runDir?: string;
 }
 
 /** Time of a violation that has none, such as a difference found after the run. */
 export const NO_TIME = Number.POSITIVE_INFINITY;
 
-export function violationOf(rule: RuleId, atUs: number, stated: StatedViolation): Violation {
+export function violationOf(
+  rule: RuleId,
+  atUs: number,
+  stated: StatedViolation,
+): ObservedViolation {
   const { kind, component = RULES[rule].component, ...facts } = stated.evidence;
   const evidence = { kind, component, ...facts, ...(isSubRule(rule) && { subRule: rule }) };
   return { ...stated, rule, evidence, ...(atUs !== NO_TIME && { atUs }) };

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { SECOND_US } from '../../base/time-units.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 
 /** Minimum and maximum virtual time between two polls of the sockets. */
 const MIN_STEP_US = 1_000;
@@ -27,7 +27,7 @@ export interface ClockOptions {
    * Called for each invariant violation; the simulation then skips the rest of that event. If
    * absent, `run` rejects.
    */
-  readonly onViolation?: (violation: Violation) => void;
+  readonly onViolation?: (violation: ObservedViolation) => void;
 }
 
 /**

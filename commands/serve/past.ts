@@ -5,7 +5,7 @@ import type {
 } from '../../cases/shared/statements/recorded-session.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import { renderCause } from '../../rules/render.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 import { Halted } from '../../runner/phases/active-run.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
@@ -22,7 +22,7 @@ import type { ServedWorld } from './serve.ts';
 
 export interface Past extends ServedWorld {
   /** The invariant violation that ended the run at that time, if any. */
-  readonly violation: Violation | undefined;
+  readonly violation: ObservedViolation | undefined;
 }
 
 /**
@@ -74,7 +74,7 @@ export async function pastOf(
     if (!(error instanceof Halted)) throw error;
     isPaused = true;
     const { violation } = error;
-    const onViolation = (later: Violation): void =>
+    const onViolation = (later: ObservedViolation): void =>
       progress.say(`violated after the pause: ${renderCause(later)}`);
     const version = serverVersion(options.profile);
     return { cluster, version, violation, clock: { idle: 'paused', onViolation } };

@@ -2,7 +2,7 @@ import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { ResultRow } from '../../checker/run-check.ts';
 import { describeHarm } from '../../rules/harm.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import { describeExpected } from '../expected.ts';
 import { harmsOf } from '../failures/rank.ts';
@@ -62,7 +62,7 @@ export function renderJunit(run: RunReport): string {
 }
 
 /** `harm: lost data`; empty without a violation. */
-export function describeHarms(violations: readonly ViolationSummary[] = []): string {
+export function describeHarms(violations: readonly Violation[] = []): string {
   const harms = harmsOf(violations).map(({ harm, isExpected }) => describeHarm(harm, isExpected));
   return harms.length === 0 ? '' : `harm: ${harms.join('; ')}`;
 }

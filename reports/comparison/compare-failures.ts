@@ -1,4 +1,4 @@
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { KnownCauses } from '../failures/novelty.ts';
 import { worstFailureFirst } from '../failures/rank.ts';
 import type { ComparedFailure } from '../model/comparison.ts';
@@ -11,7 +11,7 @@ export interface FailuresOfResult {
     'harms' | 'violations' | 'check' | 'cause' | 'count'
   >[];
   /** A failure that the configuration has begun to expect has not disappeared. */
-  readonly expected: readonly ViolationSummary[];
+  readonly expected: readonly Violation[];
 }
 
 /** A failure has appeared if a soak would call it new. */

@@ -6,10 +6,10 @@ import { isInvariant } from '../../rules/catalogue/index.ts';
 import { isOfTimestamps, namesOrigin } from '../../rules/catalogue/timestamps.ts';
 import { keyOf, type SignatureParts, type ViolationIdentity } from '../../rules/identity.ts';
 import { mechanismOf } from '../../rules/mechanisms.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 
 /** Violations with equal keys are taken for one defect. */
-export function causeKeyOf(identity: ViolationSummary): string {
+export function causeKeyOf(identity: Violation): string {
   const { rule, variant, site, finding, harm } = identity;
   // A check that could not decide has nothing in common with a violation of its rule.
   if (harm === undefined) return `no verdict\n${keyOf(identity)}`;
@@ -31,9 +31,7 @@ function hasIncidentalVariant({ rule, variant = '' }: ViolationIdentity): boolea
  * The other keys under which a finding may have been reported.
  * `sufficient`: the more general ones. `possible`: with one of its several suspects.
  */
-export function relatedKeys(
-  identity: ViolationSummary,
-): Record<'sufficient' | 'possible', string[]> {
+export function relatedKeys(identity: Violation): Record<'sufficient' | 'possible', string[]> {
   const { finding } = identity;
   if (finding?.suspects === undefined) return { sufficient: [], possible: [] };
   const { suspects } = finding;

@@ -1,21 +1,21 @@
 import { describe, expect, test } from 'vitest';
 import { folderNameOf } from '../../checker/contract/signature.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { withoutVerdict } from '../../runner/store/signatures/violations.ts';
 import { sampleViolation } from '../../testing/samples/sample-violation.ts';
 import { groupFailures } from './group.ts';
 import { KnownCauses } from './novelty.ts';
 
-type Run = readonly (string | ViolationSummary)[];
+type Run = readonly (string | Violation)[];
 
-const violationsOf = (run: Run): ViolationSummary[] =>
+const violationsOf = (run: Run): Violation[] =>
   run.map((one) => (typeof one === 'string' ? sampleViolation(one) : one));
 
 /** Each failure as its number of runs and its cause. `earlier` are the runs of the night before. */
 function failuresOf(runs: readonly Run[], earlier?: readonly Run[]): string[] {
   const known = new KnownCauses();
   for (const run of earlier ?? []) known.add(violationsOf(run), { soak: '', startedAt: '' });
-  const isKnown = (violation: ViolationSummary): boolean => known.since(violation) !== undefined;
+  const isKnown = (violation: Violation): boolean => known.since(violation) !== undefined;
   const seeds = runs.map((run) => ({ violations: violationsOf(run) }));
   return groupFailures(seeds, isKnown)
     .map((failure) => {
@@ -115,7 +115,7 @@ describe('a symptom', () => {
 });
 
 test('two leaks are two failures, even in the same runs and under the same rule', () => {
-  const leak = (site: string): ViolationSummary => sampleViolation('memory.baseline', { site });
+  const leak = (site: string): Violation => sampleViolation('memory.baseline', { site });
   const files = 'quota.no-leak.resources';
   expect(
     failuresOf([

@@ -15,21 +15,21 @@
 import { groupBy } from '../../base/group-by.ts';
 import { isOfTimestamps, namesOrigin } from '../../rules/catalogue/timestamps.ts';
 import { isSymptom } from '../../rules/mechanisms.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { causeKeyOf, relatedKeys } from './cause-key.ts';
 
 export interface RunWithViolations {
   /** The one that decided the verdict first. */
-  readonly violations?: readonly ViolationSummary[] | undefined;
+  readonly violations?: readonly Violation[] | undefined;
 }
 
 /** A failure in one run. */
 export interface Occurrence<Run> {
   readonly run: Run;
   /** The violation that comes closest to the defect. */
-  readonly cause: ViolationSummary;
+  readonly cause: Violation;
   /** That one, and those that are taken for its consequences. */
-  readonly violations: readonly ViolationSummary[];
+  readonly violations: readonly Violation[];
 }
 
 export type GroupedFailure<Run> = [Occurrence<Run>, ...Occurrence<Run>[]];
@@ -37,7 +37,7 @@ export type GroupedFailure<Run> = [Occurrence<Run>, ...Occurrence<Run>[]];
 /** Expected violations are no failures. The result does not depend on the order of the runs. */
 export function groupFailures<Run extends RunWithViolations>(
   runs: readonly Run[],
-  isKnown: (violation: ViolationSummary) => boolean = () => false,
+  isKnown: (violation: Violation) => boolean = () => false,
 ): GroupedFailure<Run>[] {
   const failures = joined(
     runs.flatMap((run) => occurrencesIn(run, new Set())),
@@ -59,7 +59,7 @@ export function groupFailures<Run extends RunWithViolations>(
 
 function joined<Run>(
   occurrences: readonly Occurrence<Run>[],
-  isKnown: (violation: ViolationSummary) => boolean,
+  isKnown: (violation: Violation) => boolean,
 ): GroupedFailure<Run>[] {
   const byKey = groupBy(occurrences, ({ cause }) => causeKeyOf(cause));
   // A failure can join only one that comes before it in this order, so there is no cycle.
@@ -90,7 +90,7 @@ function occurrencesIn<Run extends RunWithViolations>(
     ).values(),
   ];
   const byTime = causes.toSorted(([a], [b]) => earliestFirst(a, b));
-  const unexplained: ViolationSummary[] = [];
+  const unexplained: Violation[] = [];
   for (const symptom of unexpected.filter(isFollower)) {
     const isIndependent = independent.has(causeKeyOf(symptom));
     const explaining = byTime.find(
@@ -106,18 +106,18 @@ function occurrencesIn<Run extends RunWithViolations>(
 }
 
 /** Whether a violation may have many causes. A second read on real servers narrows them down. */
-function isFollower({ rule, variant = '', finding, harm }: ViolationSummary): boolean {
+function isFollower({ rule, variant = '', finding, harm }: Violation): boolean {
   if (harm === undefined || finding !== undefined) return false;
   return isSymptom(rule) && !(isOfTimestamps(rule) && namesOrigin(variant));
 }
 
-function earliestFirst(a: ViolationSummary, b: ViolationSummary): number {
-  const timeOf = ({ isTraced, atUs = Number.MAX_VALUE }: ViolationSummary): number =>
+function earliestFirst(a: Violation, b: Violation): number {
+  const timeOf = ({ isTraced, atUs = Number.MAX_VALUE }: Violation): number =>
     isTraced ? -1 : atUs;
   return timeOf(a) - timeOf(b);
 }
 
-function canExplain(cause: ViolationSummary, symptom: ViolationSummary): boolean {
+function canExplain(cause: Violation, symptom: Violation): boolean {
   if (cause.harm === undefined || cause.harm === 'leak') return false;
   // On real servers a finding is one statement among many, and explains nothing outside it.
   if (cause.finding !== undefined && cause.atUs !== symptom.atUs) return false;
@@ -126,11 +126,11 @@ function canExplain(cause: ViolationSummary, symptom: ViolationSummary): boolean
 }
 
 /** Any defect can make requests fail, but only some can change data. */
-function isOfAvailability({ rule, harm }: ViolationSummary): boolean {
+function isOfAvailability({ rule, harm }: Violation): boolean {
   return harm === 'no progress' || rule === 'errors.explained' || rule === 'statements.responses';
 }
 
-function isOfMemory({ component }: ViolationSummary): boolean {
+function isOfMemory({ component }: Violation): boolean {
   return component === 'memory';
 }
 
@@ -164,12 +164,12 @@ function followsFrom<Run>(failure: GroupedFailure<Run>, origin: GroupedFailure<R
 }
 
 /** `server` stands for any real server, and so locates nothing. */
-function isInSameComponent(a: ViolationSummary, b: ViolationSummary): boolean {
+function isInSameComponent(a: Violation, b: Violation): boolean {
   return a.component === b.component && a.component !== 'unknown' && a.component !== 'server';
 }
 
 /** Whether at least half of a failure's occurrences have a symptom. */
-function accompanies<Run>(symptom: ViolationSummary, failure: GroupedFailure<Run>): boolean {
+function accompanies<Run>(symptom: Violation, failure: GroupedFailure<Run>): boolean {
   const key = causeKeyOf(symptom);
   const having = failure.filter(({ violations }) => violations.map(causeKeyOf).includes(key));
   return 2 * having.length >= failure.length;

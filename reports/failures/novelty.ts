@@ -1,7 +1,7 @@
 /** Decides whether a failure is new or known, for soaks, the index and CI. */
 import { count } from '../../base/counted.ts';
 import { NOT_READ_AGAIN } from '../../rules/catalogue/timestamps.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { KnownSince } from '../model/failure-group.ts';
 import { causeKeyOf, relatedKeys } from './cause-key.ts';
 
@@ -9,7 +9,7 @@ import { causeKeyOf, relatedKeys } from './cause-key.ts';
 export class KnownCauses<Since extends Pick<KnownSince, 'startedAt'> = KnownSince> {
   private readonly firstSeen = new Map<string, Since>();
 
-  add(violations: readonly ViolationSummary[], since: Since): void {
+  add(violations: readonly Violation[], since: Since): void {
     for (const key of violations.map(causeKeyOf)) {
       const known = this.firstSeen.get(key);
       if (known === undefined || since.startedAt < known.startedAt) this.firstSeen.set(key, since);
@@ -17,7 +17,7 @@ export class KnownCauses<Since extends Pick<KnownSince, 'startedAt'> = KnownSinc
   }
 
   /** Undefined if the violation is new. */
-  since(violation: ViolationSummary): Since | undefined {
+  since(violation: Violation): Since | undefined {
     // Such a read may have any cause, so an earlier one says nothing about it.
     if (violation.variant?.includes(NOT_READ_AGAIN)) return undefined;
     return keysOf(violation)
@@ -26,13 +26,13 @@ export class KnownCauses<Since extends Pick<KnownSince, 'startedAt'> = KnownSinc
   }
 
   /** Whether anything that was seen may have had the same cause. */
-  mayInclude(violation: ViolationSummary): boolean {
+  mayInclude(violation: Violation): boolean {
     return keysOf(violation).some((key) => this.firstSeen.has(key));
   }
 }
 
 /** Earlier releases recorded no site, so their violations stand for all sites. */
-function keysOf(violation: ViolationSummary): string[] {
+function keysOf(violation: Violation): string[] {
   const { site: _, ...anywhere } = violation;
   return [causeKeyOf(violation), causeKeyOf(anywhere), ...relatedKeys(violation).sufficient];
 }

@@ -2,10 +2,10 @@
 import { groupBy } from '../../base/group-by.ts';
 import { HARMS, type Harm } from '../../rules/harm.ts';
 import { isSymptom } from '../../rules/mechanisms.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
-import type { FailureGroup, HarmSummary, SeenViolation } from '../model/failure-group.ts';
+import type { Violation } from '../../rules/violation.ts';
+import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
 
-type Ranked = Pick<ViolationSummary, 'rule' | 'harm' | 'isExpected'>;
+type Ranked = Pick<Violation, 'rule' | 'harm' | 'isExpected'>;
 
 /** Among equal harms, what a client saw comes first, because it needs no explanation. */
 export function worstFirst(a: Ranked, b: Ranked): number {
@@ -26,7 +26,7 @@ function rankOf(harm: Harm | undefined): number {
  *
  * @param violations those of the seeds that make the better examples first
  */
-export function harmsOf(violations: readonly SeenViolation[]): HarmSummary[] {
+export function harmsOf(violations: readonly Violation[]): HarmSummary[] {
   const harmful = violations.filter(({ harm }) => harm !== undefined).sort(worstFirst);
   const alike = groupBy(harmful, ({ harm, isExpected }) => `${harm} ${isExpected}`);
   return [...alike.values()].map((same) => {

@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Harm } from '../../rules/harm.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { FailureAdvice, Headline } from './run-summary.ts';
 import type { ShrinkReport } from './shrink-report.ts';
 import type { SoakOutcome } from './soak-outcome.ts';
@@ -12,7 +12,7 @@ export interface FailureGroup extends FailureAdvice {
   /** All that its violations did to users, the worst first; empty without a verdict. */
   readonly harms: readonly HarmSummary[];
   /** Each of its distinct violations, starting with the one that comes closest to the defect. */
-  readonly violations: readonly SeenViolation[];
+  readonly violations: readonly Violation[];
   /** Present if its seeds are within `--max-unknown`. */
   readonly isTolerated?: true;
   /** Seeded defects enabled with `--bug`; absent if there are none. */
@@ -49,16 +49,8 @@ export interface FailureGroup extends FailureAdvice {
   readonly notShrunk?: string;
 }
 
-/** A violation in one seed. */
-export interface SeenViolation extends ViolationSummary {
-  /** Absent in a single run, and if an earlier release did not record it. */
-  readonly seed?: string;
-  /** The run folder of that seed, relative to the soak folder; empty if it was not saved. */
-  readonly runDir?: string;
-}
-
 /** One harm of a run, a failure or a soak, with its worst violation. */
-export interface HarmSummary extends Pick<ViolationSummary, 'rule' | 'cause' | 'isExpected'> {
+export interface HarmSummary extends Pick<Violation, 'rule' | 'cause' | 'isExpected'> {
   /** What happened to the users of the database. */
   readonly harm: Harm;
   /** The seed of that violation; absent if an earlier release did not record it. */

@@ -5,7 +5,7 @@ import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { Coverage } from './coverage.ts';
 import type { ServersSummary } from './real-cluster.ts';
 import type { ResultCounters } from './result-counters.ts';
@@ -42,7 +42,7 @@ export interface RunSummary extends FailureAdvice {
    * Each distinct violation with its harm, or the reason for no verdict. The first has decided the
    * verdict, and expected ones are included. Absent if there is none.
    */
-  readonly violations?: readonly ViolationSummary[];
+  readonly violations?: readonly Violation[];
   /** Trace hash at the end of the run: 16 hexadecimal digits; empty without a trace. */
   readonly hash: string;
   /** Present if the process of a simulated run died, so that only its history was checked. */

@@ -1,7 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FigureUnit } from '../../checker/figures.ts';
 import type { ResultRow } from '../../checker/run-check.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { ComparedFigure } from './comparison.ts';
 import type { HarmSummary, ShownFailure } from './failure-group.ts';
 
@@ -59,7 +59,7 @@ export interface IndexedRun extends Indexed {
   /** That of its first violation; empty if valid. A page of an earlier release groups by it. */
   readonly signature: string;
   /** Absent if there are none. */
-  readonly violations?: readonly ViolationSummary[];
+  readonly violations?: readonly Violation[];
   /** Seeded defects that were enabled; absent if there are none. */
   readonly defects?: string;
   /** Short hash of the commit that CI tested; empty if unknown. */

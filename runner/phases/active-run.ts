@@ -13,7 +13,7 @@ import { Injector } from '../../nemesis/inject/inject.ts';
 import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
 import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 import { OperationsInFlight } from './in-flight.ts';
 import type { PhasesControl, PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveChecks } from './live-checks.ts';
@@ -32,7 +32,7 @@ const PHASE_TIMEOUT_SHARE = 0.25;
 
 /** The simulation was halted on request: at `haltUs`, or at an earlier invariant violation. */
 export class Halted extends Error {
-  constructor(readonly violation: Violation | undefined) {
+  constructor(readonly violation: ObservedViolation | undefined) {
     super('the simulation was halted');
     this.name = 'Halted';
   }
@@ -65,7 +65,7 @@ export class ActiveRun {
   private stopped = false;
   private deadline: Deadline | undefined = undefined;
   earlyEnd: EarlyEnd | undefined = undefined;
-  violation: Violation | undefined = undefined;
+  violation: ObservedViolation | undefined = undefined;
   /** Why the invariants have failed themselves, if they have. */
   private checkerFailure: string | undefined = undefined;
   private observerError: { readonly error: unknown } | undefined = undefined;

@@ -5,7 +5,7 @@ import type { RecordedSource } from '../../cases/shared/statements/recorded-sess
 import type { TargetContext } from '../../cases/shared/target-context.ts';
 import type { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
-import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
+import type { CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
@@ -33,6 +33,7 @@ import type {
   Series,
 } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { ClientReports } from './client-reports.ts';
 import type { Embedding } from './embedding.ts';
 import type { RateSearch } from './rate-search.ts';
@@ -148,7 +149,7 @@ export interface RunState {
   /** Signatures of the quota contract so far; absent where there are none. */
   readonly findings?: number;
   /** The first violation of each rule so far, in the order in which they were found. */
-  readonly violations: readonly Required<BriefViolation>[];
+  readonly violations: readonly Required<Pick<Violation, 'rule' | 'cause' | 'atUs'>>[];
   /** The checks that have had an expected violation. */
   readonly expectedChecks?: readonly string[];
   /** The result of the run so far, in which every check without a violation is `unknown`. */

@@ -1,7 +1,8 @@
 import { failureIn, runCheck } from '../../checker/check.ts';
-import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
+import type { CheckResult } from '../../checker/checker.ts';
 import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
+import type { RunState } from './input-and-result.ts';
 import type { RunChecker } from './run-checker.ts';
 
 /**
@@ -10,7 +11,7 @@ import type { RunChecker } from './run-checker.ts';
  * with the run.
  */
 export class LiveChecks {
-  violations: readonly Required<BriefViolation>[] = [];
+  violations: RunState['violations'] = [];
   breaches: BreachesByOutcome = countByOutcome([]);
   findings = 0;
   expectedChecks: readonly string[] = [];
@@ -46,7 +47,7 @@ export class LiveChecks {
     }
   }
 
-  private add(violation: Required<BriefViolation>): void {
+  private add(violation: RunState['violations'][number]): void {
     if (this.violations.some(({ rule }) => rule === violation.rule)) return;
     this.violations = [...this.violations, violation];
     this.checker.pinEvidence();

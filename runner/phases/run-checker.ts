@@ -18,7 +18,7 @@ import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 import { entryOf, isListed } from '../store/signatures/entry.ts';
 import { identify } from '../store/signatures/signature.ts';
 import { shortfallOf } from './early-end.ts';
@@ -34,7 +34,7 @@ export interface PhasesEnd {
   readonly abortReason: string | undefined;
   /** Remark on a run that completed. */
   readonly note: string | undefined;
-  readonly violation: Violation | undefined;
+  readonly violation: ObservedViolation | undefined;
   readonly faults: readonly FaultRecord[];
   /** Simulated events; 0 on real servers. */
   readonly events: number;

@@ -4,7 +4,7 @@ import { describeCoverage } from '../../reports/coverage.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
 import { isCoveredBy } from '../../reports/result-counters.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { describeOutages } from '../phases/outages.ts';
 import { targetOf } from '../settings/target.ts';
 import { describeLoaded } from './compose-ledger.ts';
@@ -31,7 +31,7 @@ export function composeRemarks(run: ReportInput): Remarks {
 export function evidenceOfValid(
   coverage: Coverage,
   { memory, faults }: Remarks,
-  expected: readonly ViolationSummary[],
+  expected: readonly Violation[],
 ): string {
   const isConserved = !expected.some((one) => isCoveredBy(MONEY, one));
   return [describeCoverage(coverage, isConserved) + (memory ? ` (${memory})` : ''), ...faults].join(

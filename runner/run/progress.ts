@@ -1,6 +1,5 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
-import type { BriefViolation } from '../../checker/checker.ts';
 import { isOfMoney } from '../../checker/rows/money.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
@@ -226,6 +225,6 @@ function position(state: RunState): string {
   return `${clock(nowUs)} of ${clock(safety.untilUs)} ${percent} %`;
 }
 
-export function describeViolation({ rule, cause, atUs }: Required<BriefViolation>): string {
+export function describeViolation({ rule, cause, atUs }: RunState['violations'][number]): string {
   return `${rule} violated at ${clockMs(atUs)}: ${oneLine(cause)}`;
 }

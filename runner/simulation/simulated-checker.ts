@@ -24,7 +24,7 @@ import { violationIn } from '../../cluster/checks/index.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { Collector } from '../../rules/collector.ts';
 import { CheckGuard } from '../../rules/guard.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 import { withCircumstance } from '../phases/circumstance.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
@@ -159,7 +159,7 @@ export class SimulatedChecker extends RunChecker {
     const soFar = this.accept([...result.checks, ...this.audits()]);
     const hasStopped = soFar.some(({ isCutShort }) => isCutShort);
     if (!this.isAudited || hasStopped || !areValid(soFar)) return { ...result, checks: soFar };
-    let violation: Violation | undefined;
+    let violation: ObservedViolation | undefined;
     const healing = new HealingJudge();
     const guard = new CheckGuard();
     try {

@@ -5,7 +5,7 @@ import type { Coverage } from '../../reports/model/coverage.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type { FailureAdvice, Headline } from '../../reports/model/run-summary.ts';
 import type { SoakOutcome } from '../../reports/model/soak-outcome.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { AppendFile } from '../store/append-file.ts';
 import type { FurtherFailure } from '../store/json-fields.ts';
 import { StoreError } from '../store/store-error.ts';
@@ -39,7 +39,7 @@ export interface SeedResult extends FailureAdvice {
   /** The violation with its evidence; absent without one. */
   readonly headline?: Headline;
   /** All its violations, or the reason for no verdict; absent if there is neither. */
-  readonly violations?: readonly ViolationSummary[];
+  readonly violations?: readonly Violation[];
   /** Identifies the failure; absent if the run has no verdict. */
   readonly signature?: string;
   /** Signatures of its other symptoms; absent if there are none. */

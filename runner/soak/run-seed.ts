@@ -6,7 +6,7 @@ import { growthLines } from '../../reports/growth-lines.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { targetName } from '../../reports/target-name.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -186,7 +186,7 @@ function result(
 }
 
 /** Those of its run, after what has happened to its worker or to its replay. */
-function violationsOf(finding: Ending, summary: RunSummary | undefined): ViolationSummary[] {
+function violationsOf(finding: Ending, summary: RunSummary | undefined): Violation[] {
   const { outcome, check, cause, signature } = finding;
   const ofRun = summary?.violations ?? [];
   if (outcome === 'valid') return ofRun.filter(({ isExpected }) => isExpected);

@@ -11,12 +11,12 @@ import {
 } from '../../reports/failures/group.ts';
 import type { KnownCauses } from '../../reports/failures/novelty.ts';
 import { harmsOf, worstFailureFirst } from '../../reports/failures/rank.ts';
-import type { FailureGroup, SeenViolation } from '../../reports/model/failure-group.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
 import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
 import { harmsData } from '../../rules/harm.ts';
 import { keyOf } from '../../rules/identity.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { portablePath } from '../settings/project-path.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
@@ -50,17 +50,17 @@ export function failuresOfSoak(
 }
 
 /** The violations of some seeds, each with its seed; those of the better examples first. */
-export function violationsOfSeeds(results: readonly SeedResult[]): SeenViolation[] {
+export function violationsOfSeeds(results: readonly SeedResult[]): Violation[] {
   const harmed = results.filter(({ violations }) => violations !== undefined);
   return harmed.sort(betterExampleFirst).flatMap((run) => seenIn(run, run.violations ?? []));
 }
 
 /** Each identity once, with its first example. */
-export function distinct(violations: readonly SeenViolation[]): SeenViolation[] {
+export function distinct(violations: readonly Violation[]): Violation[] {
   return [...groupBy(violations, keyOf).values()].map(([first]) => first);
 }
 
-function seenIn(run: SeedResult, violations: readonly ViolationSummary[]): SeenViolation[] {
+function seenIn(run: SeedResult, violations: readonly Violation[]): Violation[] {
   return violations.map((one) => ({ ...one, seed: run.seed, runDir: run.runDir }));
 }
 
@@ -127,7 +127,7 @@ function groupOf(failure: GroupedFailure<SeedResult>, context: FailureContext): 
 }
 
 /** The violation that stands for a failure in one run. */
-function shownIn(occurrence: Occurrence<SeedResult>): ViolationSummary {
+function shownIn(occurrence: Occurrence<SeedResult>): Violation {
   const { run, cause } = occurrence;
   const [deciding = cause] = run.violations ?? [];
   return isDeciding(occurrence) ? { ...deciding, check: run.check, cause: run.cause } : cause;
@@ -135,7 +135,7 @@ function shownIn(occurrence: Occurrence<SeedResult>): ViolationSummary {
 
 /** The lines that accept one failure must not accept another of the same run. */
 function adviceOn({ run, violations }: Occurrence<SeedResult>): FailureAdvice {
-  const accepts = (some: readonly ViolationSummary[], entry: string): boolean =>
+  const accepts = (some: readonly Violation[], entry: string): boolean =>
     some.some((one) => isListed(entryOf(one), [entry]));
   // A finding has further entries, for what it hides and for the other symptoms of its defect.
   const firstFinding = run.violations?.find(({ finding, isExpected }) => finding && !isExpected);

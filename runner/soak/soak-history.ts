@@ -5,7 +5,7 @@ import { describeNight, KnownCauses } from '../../reports/failures/novelty.ts';
 import { worstFailureFirst } from '../../reports/failures/rank.ts';
 import type { FailureGroup, KnownSince } from '../../reports/model/failure-group.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { NONE } from '../settings/options.ts';
 import { entryOf } from '../store/signatures/entry.ts';
 import { upgradedSoakSummary } from '../store/upgrade/soak-results.ts';
@@ -75,7 +75,7 @@ function isComparable(earlier: SoakRecord, { plan, startedAt }: SoakRecord): boo
  * @param violations those of the soak, also the expected ones
  */
 export function notSeenIn(
-  violations: readonly ViolationSummary[],
+  violations: readonly Violation[],
   { recent }: SoakHistory,
 ): EarlierFailure[] {
   const seen = new KnownCauses<{ readonly startedAt: string }>();

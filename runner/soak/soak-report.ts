@@ -5,14 +5,11 @@ import { formatCommand, quoted } from '../../base/format-command.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { addCounters, countNames } from '../../checker/counters.ts';
 import { harmsOf } from '../../reports/failures/rank.ts';
-import type {
-  FailureGroup,
-  HarmSummary,
-  SeenViolation,
-} from '../../reports/model/failure-group.ts';
+import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { joined } from '../../reports/text/terminal.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { labelOf } from '../settings/case-name.ts';
 import { NONE } from '../settings/options.ts';
 import { EXIT } from '../store/exit-code.ts';
@@ -72,7 +69,7 @@ export interface SoakReport {
   /** Number of seeds with each signature that the configuration expects; absent if none had one. */
   readonly expected?: Readonly<Record<string, number>>;
   /** Those violations, each with one of its seeds. */
-  readonly expectedViolations?: readonly SeenViolation[];
+  readonly expectedViolations?: readonly Violation[];
   /** Number of seeds in which one of those left checks undecided; absent if none. */
   readonly cutShort?: number;
   /** Present if it failed only for known defects of TiDB. */

@@ -3,7 +3,7 @@ import { harmOf } from '../../checker/catalogue.ts';
 import { groupFailures } from '../../reports/failures/group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
 import { harmsData } from '../../rules/harm.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { entryOf, identityInEntry, isListed } from './signatures/entry.ts';
 
 /** Whether an entry could accept damage to data, whatever its violations have done so far. */
@@ -14,7 +14,7 @@ function acceptsDataHarm(entry: string): boolean {
 /** The cause of such damage is not offered either: it could end a run before the damage. */
 export function acceptableOf(
   unexpected: readonly string[] = [],
-  violations: readonly ViolationSummary[],
+  violations: readonly Violation[],
 ): Pick<FailureAdvice, 'acceptable'> {
   const withheld = groupFailures([{ violations }])
     .map((failure) => failure.flatMap((occurrence) => occurrence.violations))

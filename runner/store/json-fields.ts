@@ -12,7 +12,7 @@ import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
 import type { WorkloadCounters } from '../../checker/rows/workload.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
-import type { ViolationSummary } from '../../rules/violation.ts';
+import type { Violation } from '../../rules/violation.ts';
 
 /** The counters that `coverage` repeats. */
 export type CoverageCounters = {
@@ -63,7 +63,7 @@ export interface FurtherFailure extends Signatures {
 
 /** Each finding is a failure of its own. The other violations are listed as the symptoms of one. */
 export function signaturesOf(
-  violations: readonly ViolationSummary[] = [],
+  violations: readonly Violation[] = [],
 ): Signatures & { readonly further?: readonly FurtherFailure[] } {
   const [deciding, ...others] = violations.filter(({ isExpected }) => !isExpected);
   if (deciding === undefined) return { signature: '' };
@@ -80,11 +80,11 @@ export function signaturesOf(
   };
 }
 
-function furtherFailure({ signature, check, cause }: ViolationSummary): FurtherFailure {
+function furtherFailure({ signature, check, cause }: Violation): FurtherFailure {
   return { signature, check, cause };
 }
 
-function alsoOf(violations: readonly ViolationSummary[]): Pick<Signatures, 'also'> {
+function alsoOf(violations: readonly Violation[]): Pick<Signatures, 'also'> {
   const also = new Set(violations.map(({ signature }) => signature));
   return also.size === 0 ? {} : { also: [...also] };
 }

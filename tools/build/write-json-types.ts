@@ -10,15 +10,23 @@ import { cached } from '../../base/cached.ts';
 
 const ENTRY = 'commands/json-output.ts';
 
+/** Types that were released under another name than they have in the source. */
+const RELEASED_NAMES: Readonly<Record<string, string>> = {
+  ObservedViolation: 'Violation',
+  Violation: 'ViolationSummary',
+};
+
 /** Names that earlier releases exported. */
 const FORMER_NAMES = Object.entries({
   Anomaly: 'FailedCheck',
   Anomaly2: 'HistoryAnomaly',
   BlindFinding: 'FoundDefect',
+  BriefViolation: "Pick<RenderedViolation, 'rule' | 'atUs' | 'cause'>",
   Ending: 'IncidentEnding',
   Ending2: 'ExecutionEnding',
   Limit: 'FailureThreshold',
   Outcome: 'SoakOutcome',
+  SeenViolation: 'ViolationSummary',
 }).map(([former, name]) => `/** @deprecated Use ${name}. */\nexport type ${former} = ${name};`);
 
 type Declaration = ts.InterfaceDeclaration | ts.TypeAliasDeclaration;
@@ -29,7 +37,10 @@ const trees = new Map<string, ts.SourceFile>();
 export function writeJsonTypes(root: string, folder: string): void {
   const names = new Map<Declaration, string>();
   const nameOf = (declaration: Declaration): string =>
-    cached(names, declaration, () => unused(declaration.name.text, new Set(names.values())));
+    cached(names, declaration, () => {
+      const { text } = declaration.name;
+      return unused(RELEASED_NAMES[text] ?? text, new Set(names.values()));
+    });
   const entry = treeOf(join(root, ENTRY));
   for (const { name } of entry.statements.flatMap(specifiersOf)) {
     nameOf(declarationOf(entry, name.text) as Declaration);

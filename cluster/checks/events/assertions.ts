@@ -2,7 +2,7 @@ import { type InvariantId, RULES } from '../../../rules/catalogue/index.ts';
 import type { Collector } from '../../../rules/collector.ts';
 import type { Message } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
-import { type Violation, violationOf } from '../../../rules/violation.ts';
+import { type ObservedViolation, violationOf } from '../../../rules/violation.ts';
 import { RaftInvariantError } from '../../raft/index.ts';
 import type { Facts } from '../facts.ts';
 
@@ -17,7 +17,7 @@ export interface Assertions extends Pick<Collector, 'examined' | 'skipped'> {
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';
 
-  constructor(readonly violation: Violation) {
+  constructor(readonly violation: ObservedViolation) {
     super(render(violation.message, violation.evidence));
   }
 }
@@ -33,7 +33,7 @@ export function endsRun(error: unknown): boolean {
 }
 
 /** The invariant violation that an error represents, if any. */
-export function violationIn(error: unknown, atUs: number): Violation | undefined {
+export function violationIn(error: unknown, atUs: number): ObservedViolation | undefined {
   if (error instanceof InvariantError) return error.violation;
   if (!(error instanceof RaftInvariantError)) return undefined;
   // Raft's own assertions notice a broken state, not the step that broke it.

@@ -7,7 +7,7 @@
 import { Collector } from '../../../rules/collector.ts';
 import type { InvolvedTransaction } from '../../../rules/evidence.ts';
 import { say } from '../../../rules/message.ts';
-import { type Violation, violationOf } from '../../../rules/violation.ts';
+import { type ObservedViolation, violationOf } from '../../../rules/violation.ts';
 import { involvedStatement } from '../../inspect/sent-statements.ts';
 import type { SentStatement } from '../../inspect/traffic.ts';
 import type { Truth } from '../../inspect/truth.ts';
@@ -42,7 +42,7 @@ export class RequestAudit {
   check(
     statements: readonly SentStatement[],
     operation: InvolvedTransaction,
-  ): Violation | undefined {
+  ): ObservedViolation | undefined {
     const { examined, skipped } = this.collector;
     const audited = { operation: operation.name, settings: this.settings, examined, skipped };
     for (const transaction of transactionsIn(statements)) {

@@ -5,7 +5,7 @@ import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import { keysOf } from '../../../cluster/inspect/store-requests.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { render } from '../../../rules/render.ts';
-import type { Violation } from '../../../rules/violation.ts';
+import type { ObservedViolation } from '../../../rules/violation.ts';
 import type { TracedCause } from './diagnosis.ts';
 import type { NamedTrace, OperationTrace } from './recorder.ts';
 
@@ -21,7 +21,7 @@ const SAME_KEY = 'ran the statement, on a key of the symptom';
 const UNLINKED = 'ran the first faulty statement before the symptom';
 
 interface Found {
-  readonly violation: Violation;
+  readonly violation: ObservedViolation;
   readonly trace: OperationTrace;
   readonly op: Op;
 }

@@ -37,7 +37,7 @@ import { ranksLast } from '../../../rules/catalogue/index.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
-import type { Violation } from '../../../rules/violation.ts';
+import type { ObservedViolation } from '../../../rules/violation.ts';
 import { Halted } from '../../phases/active-run.ts';
 import { withCircumstance } from '../../phases/circumstance.ts';
 import { UNWATCHED } from '../../phases/input-and-result.ts';
@@ -80,7 +80,7 @@ export type Failure = Pick<
   /** When the violation was seen. */
   readonly atUs: number;
   /** The first violation of another rule that names a faulty step, if this one does not. */
-  readonly otherCause?: Violation | undefined;
+  readonly otherCause?: ObservedViolation | undefined;
 };
 
 /** Undefined unless the run has a violation whose time is known. */
@@ -97,14 +97,14 @@ export function failureOf(report: RunReport): Failure | undefined {
 }
 
 /** A rule that names the faulty step or, for a symptom without a component, at least its node. */
-function otherCauseIn(checks: RunReport['checks'], own: Evidence): Violation | undefined {
-  const isWhole = (one: RenderedViolation): one is RenderedViolation & Violation =>
+function otherCauseIn(checks: RunReport['checks'], own: Evidence): ObservedViolation | undefined {
+  const isWhole = (one: RenderedViolation): one is RenderedViolation & ObservedViolation =>
     one.evidence !== undefined && one.atUs !== undefined && one.message !== undefined;
   const all = checks
     .flatMap(violationsOf)
     .filter(isWhole)
     .sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
-  const namesNode = ({ evidence: { component, nodes = [] } }: Violation): boolean =>
+  const namesNode = ({ evidence: { component, nodes = [] } }: ObservedViolation): boolean =>
     own.component === 'unknown' && component !== 'unknown' && nodes.length > 0;
   return all.find(({ evidence }) => evidence.kind === 'cause') ?? all.find(namesNode);
 }
@@ -172,8 +172,8 @@ export async function retrace(
 /** The first violation of the replay that precedes the failure, and says more about it. */
 function earlierViolation(
   failure: Failure,
-  violations: readonly Violation[],
-): Violation | undefined {
+  violations: readonly ObservedViolation[],
+): ObservedViolation | undefined {
   const isLocated = failure.headline.evidence.component !== 'unknown';
   const first = violations.find(
     ({ rule, evidence }) => !ranksLast(rule) && (evidence.kind === 'cause' || !isLocated),
@@ -182,7 +182,7 @@ function earlierViolation(
 }
 
 /** The failure with another violation of its run as its headline. */
-function failureAt({ otherCause: _, ...failure }: Failure, violation: Violation): Failure {
+function failureAt({ otherCause: _, ...failure }: Failure, violation: ObservedViolation): Failure {
   const { rule, atUs = failure.atUs, message, evidence: own } = violation;
   const evidence = { ...own, subRule: rule };
   const sentence = render(withCircumstance(message, failure.faults, atUs, evidence), evidence);

@@ -2,17 +2,14 @@ import { expect, test } from 'vitest';
 import { briefFinding, type ContractFinding } from '../../../checker/contract/finding.ts';
 import { folderNameOf } from '../../../checker/contract/signature.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
-import type { ViolationSummary } from '../../../rules/violation.ts';
+import type { Violation } from '../../../rules/violation.ts';
 import { invalid } from '../../../testing/check-results.ts';
 import { sampleViolation } from '../../../testing/samples/sample-violation.ts';
 import { acceptableOf } from '../acceptable.ts';
 import { signaturesOf } from '../json-fields.ts';
 import { type CheckedRun, violationsOfRun, withTracedCause } from './violations.ts';
 
-function listed(
-  checks: CheckedRun['checks'],
-  findings?: CheckedRun['findings'],
-): ViolationSummary[] {
+function listed(checks: CheckedRun['checks'], findings?: CheckedRun['findings']): Violation[] {
   const check = checks[0]?.name ?? '';
   return violationsOfRun({ verdict: 'invalid', cause: '', check, checks, findings });
 }

@@ -6,7 +6,7 @@ import type { BriefFinding } from '../../../checker/contract/finding.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
 import { checkOf } from '../../../rules/catalogue/index.ts';
 import { keyOf, type ViolationIdentity } from '../../../rules/identity.ts';
-import type { ViolationSummary } from '../../../rules/violation.ts';
+import type { Violation } from '../../../rules/violation.ts';
 import { identityInEntry } from './entry.ts';
 import { identify, identityIn, signatureOf } from './signature.ts';
 
@@ -18,12 +18,12 @@ export interface CheckedRun extends Pick<CheckResult, 'verdict' | 'cause'> {
   readonly findings?: readonly BriefFinding[] | undefined;
 }
 
-type Facts = Pick<ViolationSummary, 'check' | 'cause'> & {
-  readonly [Name in 'harm' | 'component' | 'atUs']?: ViolationSummary[Name] | undefined;
+type Facts = Pick<Violation, 'check' | 'cause'> & {
+  readonly [Name in 'harm' | 'component' | 'atUs']?: Violation[Name] | undefined;
 };
 
 /** Completes a violation with what its rule declares. */
-export function summaryOf(identity: ViolationIdentity, facts: Facts): ViolationSummary {
+export function summaryOf(identity: ViolationIdentity, facts: Facts): Violation {
   const { check, cause, atUs, harm = harmOf(identity) } = facts;
   const { component = declarationOf(identity.rule)?.component ?? 'unknown' } = facts;
   const time = atUs !== undefined && { atUs };
@@ -31,13 +31,13 @@ export function summaryOf(identity: ViolationIdentity, facts: Facts): ViolationS
 }
 
 /** The reason why a run has no verdict. It has no harm. */
-export function withoutVerdict(check: string, cause: string): ViolationSummary {
+export function withoutVerdict(check: string, cause: string): Violation {
   const identity = identify({ name: check, cause });
   return { signature: signatureOf(identity), ...identity, check, component: 'unknown', cause };
 }
 
 /** Each identity once. The first has decided the verdict, and the expected ones come last. */
-export function violationsOfRun(run: CheckedRun): ViolationSummary[] {
+export function violationsOfRun(run: CheckedRun): Violation[] {
   const { verdict, cause, checks, findings = [] } = run;
   const deciding = checks.filter(({ name }) => name === run.check);
   const ordered = [...new Set([...deciding, ...checks])];
@@ -49,7 +49,7 @@ export function violationsOfRun(run: CheckedRun): ViolationSummary[] {
     ...checks.flatMap(expectedOfCheck),
   ];
   // A check names only its worst finding, and does not know whether that corrupts data.
-  const withKnownHarm = (one: ViolationSummary): ViolationSummary => {
+  const withKnownHarm = (one: Violation): Violation => {
     const { harm } = ofFindings.find(({ variant }) => one.finding && variant === one.variant) ?? {};
     return harm === undefined ? one : { ...one, harm };
   };
@@ -59,9 +59,9 @@ export function violationsOfRun(run: CheckedRun): ViolationSummary[] {
 
 /** Adds the cause that the replay has found. One that it only suspects is left out. */
 export function withTracedCause(
-  violations: readonly ViolationSummary[],
+  violations: readonly Violation[],
   headline: Headline | undefined,
-): readonly ViolationSummary[] {
+): readonly Violation[] {
   const { symptom, sentence = '', evidence } = headline ?? {};
   const rule = symptom === undefined ? undefined : evidence?.subRule;
   if (rule === undefined || violations.some(({ isTraced }) => isTraced)) return violations;
@@ -71,7 +71,7 @@ export function withTracedCause(
   return [...violations, { ...summaryOf({ rule }, facts), isTraced: true }];
 }
 
-function ofCheck(check: CheckedRun['checks'][number]): ViolationSummary[] {
+function ofCheck(check: CheckedRun['checks'][number]): Violation[] {
   const { name, verdict, cause } = check;
   const stated = violationsOf(check);
   // The earliest releases stored only the name of the check and its sentence.
@@ -83,7 +83,7 @@ function ofCheck(check: CheckedRun['checks'][number]): ViolationSummary[] {
   });
 }
 
-function ofFinding(finding: BriefFinding): ViolationSummary {
+function ofFinding(finding: BriefFinding): Violation {
   const { rule, name, signature, firstAtUs, isExpected, knownDefect } = finding;
   const summary = summaryOf(identityIn(signatureOf({ rule, variant: name })), {
     check: checkOf(rule),
@@ -94,10 +94,7 @@ function ofFinding(finding: BriefFinding): ViolationSummary {
   return isExpected ? { ...summary, isExpected } : summary;
 }
 
-function expectedOfCheck({
-  name,
-  expected = [],
-}: CheckedRun['checks'][number]): ViolationSummary[] {
+function expectedOfCheck({ name, expected = [] }: CheckedRun['checks'][number]): Violation[] {
   return expected.map(({ signature, ...facts }) => ({
     ...summaryOf(identityInEntry(signature, name), { check: name, ...facts }),
     isExpected: true,

@@ -1,15 +1,11 @@
 /** The results log and the summary of a soak, with the violations and counters of today. */
 import { harmsOf } from '../../../reports/failures/rank.ts';
 import type { Coverage } from '../../../reports/model/coverage.ts';
-import type {
-  FailureGroup,
-  HarmSummary,
-  SeenViolation,
-} from '../../../reports/model/failure-group.ts';
+import type { FailureGroup, HarmSummary } from '../../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../../reports/model/result-counters.ts';
 import type { FailureAdvice } from '../../../reports/model/run-summary.ts';
 import { harmsData } from '../../../rules/harm.ts';
-import type { ViolationSummary } from '../../../rules/violation.ts';
+import type { Violation } from '../../../rules/violation.ts';
 import { acceptableOf } from '../acceptable.ts';
 import { countersIn, withRowCounts } from './counters.ts';
 import { expectedViolationsIn, type StoredFailure, violationsIn } from './violations.ts';
@@ -18,7 +14,7 @@ interface StoredSeed extends StoredFailure, FailureAdvice {
   readonly expected?: readonly string[];
   readonly isCutShort?: true;
   readonly coverage?: Coverage;
-  readonly violations?: readonly ViolationSummary[];
+  readonly violations?: readonly Violation[];
   readonly counters?: ResultCounters;
 }
 
@@ -42,7 +38,7 @@ interface StoredSummary {
   readonly failures: readonly FailureGroup[];
   readonly harms: readonly HarmSummary[];
   readonly expected?: Readonly<Record<string, number>>;
-  readonly expectedViolations?: readonly SeenViolation[];
+  readonly expectedViolations?: readonly Violation[];
   readonly tolerance?: { readonly exceeded: boolean };
   readonly counters?: ResultCounters;
   readonly coverage?: Pick<Coverage, 'downtime' | 'recovery'> & {

@@ -4,7 +4,7 @@ import type { VerdictKind } from '../../../checker/checker.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
 import { checkOf, isRuleId } from '../../../rules/catalogue/index.ts';
 import { keyOf } from '../../../rules/identity.ts';
-import type { ViolationSummary } from '../../../rules/violation.ts';
+import type { Violation } from '../../../rules/violation.ts';
 import type { FurtherFailure } from '../json-fields.ts';
 import { entryOf, identityInEntry } from '../signatures/entry.ts';
 import { identify, identityIn } from '../signatures/signature.ts';
@@ -23,7 +23,7 @@ export interface StoredFailure {
 }
 
 /** The one that decided the verdict comes first. Of most others, the sentence was not stored. */
-export function violationsIn(stored: StoredFailure): readonly ViolationSummary[] {
+export function violationsIn(stored: StoredFailure): readonly Violation[] {
   const { verdict, check, cause, signature, headline, further = [], unexpected = [] } = stored;
   if (verdict === 'unknown') return [withoutVerdict(check, cause)];
   if (verdict !== 'invalid') return [];
@@ -45,7 +45,7 @@ export function violationsIn(stored: StoredFailure): readonly ViolationSummary[]
   return withTracedCause(all, headline);
 }
 
-export function expectedViolationsIn(entries: readonly string[] = []): ViolationSummary[] {
+export function expectedViolationsIn(entries: readonly string[] = []): Violation[] {
   return entries.map((entry) => ({
     // Most findings are those of the quota contract.
     ...withoutSentence(identityInEntry(entry, 'quota.ends')),
@@ -53,7 +53,7 @@ export function expectedViolationsIn(entries: readonly string[] = []): Violation
   }));
 }
 
-function withoutSentence(identity: ReturnType<typeof identityIn>): ViolationSummary {
+function withoutSentence(identity: ReturnType<typeof identityIn>): Violation {
   const { rule } = identity;
   const check = isRuleId(rule) ? checkOf(rule) : rule;
   return summaryOf(identity, { check, cause: `${entryOf(identity)} was violated` });
