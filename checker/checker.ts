@@ -18,6 +18,7 @@ import type { RuleCounts } from '../rules/collector.ts';
 import type { Harm } from '../rules/harm.ts';
 import type { ObservedViolation } from '../rules/violation.ts';
 import type { Op } from './history.ts';
+import type { HistoryCut } from './invocations.ts';
 
 /** Ordered valid < unknown < invalid: the worst of several wins. */
 export type VerdictKind = 'valid' | 'unknown' | 'invalid';
@@ -96,8 +97,12 @@ export interface HistoryChecker {
    * other results are provisional. Absent if an operation in flight could explain a violation.
    */
   soFar?(): readonly CheckResult[];
-  /** Checks the observed operations. May be called once. `GuardedChecker` takes its exceptions. */
-  conclude(): readonly CheckResult[];
+  /**
+   * Checks the observed operations. May be called once. `GuardedChecker` takes its exceptions.
+   *
+   * @param cut present if the run did not reach its end
+   */
+  conclude(cut?: HistoryCut): readonly CheckResult[];
 }
 
 const ORDER: readonly VerdictKind[] = ['valid', 'unknown', 'invalid'];

@@ -2,6 +2,7 @@ import { CheckGuard } from '../rules/guard.ts';
 import { defineCheck, notExercised, withFailure } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import type { Op } from './history.ts';
+import type { HistoryCut } from './invocations.ts';
 
 export function describeUnreadable({ index, f }: Op): string {
   return `operation ${index} (${f}) cannot be read`;
@@ -20,6 +21,10 @@ export class GuardedChecker implements HistoryChecker {
     private readonly caseName: string,
   ) {}
 
+  get needsWholeHistory(): boolean {
+    return this.checker.needsWholeHistory === true;
+  }
+
   observe(op: Op): void {
     this.reading.feed(this.take, op, describeUnreadable);
   }
@@ -29,9 +34,9 @@ export class GuardedChecker implements HistoryChecker {
     return this.marked(this.provisional);
   }
 
-  conclude(): readonly CheckResult[] {
+  conclude(cut?: HistoryCut): readonly CheckResult[] {
     const { checker } = this;
-    const results = this.judging.run(() => checker.conclude());
+    const results = this.judging.run(() => checker.conclude(cut));
     if (results === undefined) return this.soFar();
     const isUnfounded = this.reading.failure !== undefined && checker.needsWholeHistory;
     return this.marked(isUnfounded ? results.map(withoutVerdict) : results);

@@ -41,6 +41,9 @@ export interface Op {
   readonly completeUntilUs?: number;
 }
 
+/** An operation that has begun. Its value is the one that an outcome other than `ok` records. */
+export type Invocation = Pick<Op, 'process' | 'f' | 'value' | 'invokedAtUs'>;
+
 /** An operation whose value has a known type. A failed one may have no value. */
 export type OpWith<Value> = Op & { readonly value: Value | null | undefined };
 
@@ -55,6 +58,8 @@ export interface Origin {
 /** Receives the operations of a history. The runner streams them to disk; tests keep them. */
 export interface HistorySink {
   record(op: Omit<Op, 'index'>, origin?: Origin): void;
+  /** Called before an operation sends anything, if a check needs it in a partial history. */
+  invoke?(invocation: Invocation): void;
   /** An operation of the workload begins (1) or ends (-1). */
   inFlight?(change: 1 | -1, invokedAtUs?: number): void;
 }

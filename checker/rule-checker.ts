@@ -13,8 +13,10 @@ import type { CheckResult, HistoryChecker } from './checker.ts';
 import { messageOf } from './error-message.ts';
 import { involved, symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
-import { LEDGER_F } from './ledger/ledger-ops.ts';
-import { PROGRESS_CHECK } from './progress.ts';
+import type { HistoryCut } from './invocations.ts';
+import { LEDGER_F, type ProgressValue } from './ledger/ledger-ops.ts';
+import { MAY_EXPLAIN, MISSING_OPERATIONS } from './missing-writes.ts';
+import { FINAL_READER, PROGRESS_CHECK } from './progress.ts';
 import type { Breach, Rule } from './rule.ts';
 import { SETUP } from './workload-checker.ts';
 
@@ -25,22 +27,30 @@ const OPS_SHOWN = 6;
 /** A message that quotes its data may differ in every operation. */
 const ASSERTIONS_KEPT = 20;
 
+const MISSING_FINAL_READS = `the run ended before its final reads, ${MAY_EXPLAIN}`;
+
 /** Checks a user-defined case: its own rules, and whether its clients recover. */
 export class RuleChecker implements HistoryChecker {
   readonly needsWholeHistory = true;
   private readonly checks: readonly Check<History>[];
   private readonly history: Op[] = [];
   private readonly progress: Op[] = [];
+  /** Why the violation of a rule would prove nothing, if the history is partial. */
+  private doubt: string | undefined = undefined;
 
-  /** @param name of the case; the prefix of the names of its checks */
+  /**
+   * @param name of the case; the prefix of the names of its checks
+   * @param finalReads how many the case has
+   */
   constructor(
     private readonly name: string,
     rules: Readonly<Record<string, Rule>>,
+    private readonly finalReads = 0,
   ) {
     this.checks = Object.entries(rules).map(([rule, find]) =>
       defineCheck(
         'case.own-rule',
-        (collector, history: History) => applyRule(collector, history, rule, find),
+        (collector, history: History) => applyRule(collector, history, rule, find, this.doubt),
         `${name}.${rule}`,
       ),
     );
@@ -51,11 +61,23 @@ export class RuleChecker implements HistoryChecker {
     else if (op.f !== SETUP) this.history.push(withJepsenType(op));
   }
 
-  conclude(): readonly CheckResult[] {
+  conclude(cut?: HistoryCut): readonly CheckResult[] {
+    this.doubt = cut && this.doubtAbout(cut);
     return [
       ...runChecks([...this.assertionChecks(), ...this.checks, EACH_OPERATION_CHECK], this.history),
       runCheck(PROGRESS_CHECK, { progress: this.progress }),
     ];
+  }
+
+  /** A rule is a user's code, which may rely on any operation that a whole run has. */
+  private doubtAbout({ completeUntilUs }: HistoryCut): string | undefined {
+    const done = this.progress.filter(
+      ({ value }) => (value as ProgressValue | undefined)?.client === FINAL_READER,
+    );
+    if (done.length < this.finalReads) return MISSING_FINAL_READS;
+    // No operation is in flight after the last final read.
+    const isWhole = done.length > 0 || completeUntilUs === Number.POSITIVE_INFINITY;
+    return isWhole ? undefined : MISSING_OPERATIONS;
   }
 
   /** Assertions inside operations are visible only when they fail. */
@@ -90,7 +112,13 @@ function mostFrequentError(ops: History): string {
   return most === undefined ? '' : `; the most frequent error was: ${most.at(-1)}`;
 }
 
-function applyRule(collector: CheckCollector, history: History, name: string, rule: Rule): number {
+function applyRule(
+  collector: CheckCollector,
+  history: History,
+  name: string,
+  rule: Rule,
+  doubt: string | undefined,
+): number {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
     collector.inconclusive(`no operation succeeded${mostFrequentError(history)}`);
     return 0;
@@ -99,6 +127,10 @@ function applyRule(collector: CheckCollector, history: History, name: string, ru
   if (found === undefined) return history.length;
   if ('problem' in found) {
     collector.inconclusive(found.problem);
+    return 0;
+  }
+  if (doubt !== undefined) {
+    collector.inconclusive(`${doubt}: ${found.cause}`, found.ops);
     return 0;
   }
   const expected = `the rule "${name}" holds`;

@@ -5,8 +5,10 @@ import { type CheckCollector, defineCheck, runCheck } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
+import type { HistoryCut } from './invocations.ts';
 import { isForbiddenBy, type ModelName } from './isolation/models.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
+import { MISSING_OPERATIONS, mayBeMissingWrite, seenAtUs } from './missing-writes.ts';
 import { PROGRESS_CHECK } from './progress.ts';
 import type { HistoryAnomaly } from './recorded/anomaly.ts';
 import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
@@ -54,6 +56,7 @@ export class WorkloadChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
   private dialect: SetupValue['dialect'] = 'tidb';
   private latestError = '';
+  private completeUntilUs = Number.POSITIVE_INFINITY;
   private provisional: CheckResult | undefined = undefined;
 
   constructor(
@@ -102,7 +105,8 @@ export class WorkloadChecker implements HistoryChecker {
     return [this.provisional];
   }
 
-  conclude(): readonly CheckResult[] {
+  conclude(cut?: HistoryCut): readonly CheckResult[] {
+    if (cut !== undefined) this.completeUntilUs = cut.completeUntilUs;
     return [this.result(true), runCheck(PROGRESS_CHECK, { progress: this.progress })];
   }
 
@@ -116,14 +120,19 @@ export class WorkloadChecker implements HistoryChecker {
     const { anomalies, problem, succeeded } = this.checker.conclude(isComplete);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
     const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
+    const { operations } = this.checker;
     for (const anomaly of forbidden) {
+      if (mayBeMissingWrite(anomaly, this.workload, operations, this.completeUntilUs)) {
+        collector.inconclusive(`${MISSING_OPERATIONS}: ${anomaly.text}`);
+        continue;
+      }
       const traced =
         isComplete && anomaly.name === 'wrong-total' ? this.losses?.explain() : undefined;
       const stated = traced ?? violationOf(anomaly, this.model);
       const message = say`${stated.message}${{ detail: say` (${names.join(', ')})` }}`;
       // If the money is all there in the end, only the read was wrong.
       const isOnlyRead = anomaly.name === 'wrong-total' && isComplete && this.losses?.isRightAgain;
-      collector.addInOrder(this.seenAtUs(anomaly), {
+      collector.addInOrder(seenAtUs(anomaly, operations), {
         ...stated,
         message,
         variant: anomaly.name,
@@ -138,20 +147,6 @@ export class WorkloadChecker implements HistoryChecker {
   private withLatestError(problem: string): string {
     const { latestError } = this;
     return latestError === '' ? problem : `${problem}; the latest error was: ${latestError}`;
-  }
-
-  /** The last completion among the evidence of an anomaly; infinite if all are indeterminate. */
-  private seenAtUs({ name, witnesses }: HistoryAnomaly): number {
-    const { position, completedAt, length } = this.checker.operations;
-    // The other operations are concurrent with the first, which fails however they complete.
-    const needed = name === 'not-linearizable' ? witnesses.slice(0, 1) : witnesses;
-    const shown = new Set(needed.map((witness) => witness.position));
-    let atUs = Number.NEGATIVE_INFINITY;
-    for (let i = 0; i < length; i++) {
-      const endUs = completedAt.at(i);
-      if (shown.has(position.at(i)) && Number.isFinite(endUs)) atUs = Math.max(atUs, endUs);
-    }
-    return Math.abs(atUs);
   }
 }
 

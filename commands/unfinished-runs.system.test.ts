@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -67,7 +67,7 @@ test('a violation outside the history survives a full disk', async () => {
   await expectEverywhere(project, 'invalid');
 });
 
-test('a suspended run is in progress; if killed, its partial history proves nothing', async () => {
+test('a suspended run is in progress; if killed, a rule needs the operations in flight', async () => {
   const project = newProject();
   writeFileSync(join(project, 'steps.mjs'), counterCase({ step: 1 }));
   const run = start(project, 'run', './steps.mjs', ...ENDLESS);
@@ -80,9 +80,11 @@ test('a suspended run is in progress; if killed, its partial history proves noth
   await run;
   await expectChecked(project, 'unknown');
   writeFileSync(join(project, 'steps.mjs'), counterCase({ step: 1, slack: -5 }));
+  expect(await wavetankIn(project, 'check', 'last')).toMatchObject({ exitCode: 1 });
+  rmSync(join(pageIn(project), '..', 'invocations.ndjson'));
   expect(await wavetankIn(project, 'check', 'last')).toMatchObject({
     exitCode: 3,
-    stdout: expect.stringContaining('the missing operations may explain'),
+    stdout: expect.stringContaining('may explain this: a number was skipped'),
   });
 });
 

@@ -12,7 +12,7 @@ export function workloadOf(definition: CaseDefinition): Workload {
   return {
     name,
     summary,
-    checkedAs: () => new RuleChecker(name, rules),
+    checkedAs: () => new RuleChecker(name, rules, finalReads.length),
     defaults: concurrency === undefined ? {} : { concurrency },
     isUserDefined: true,
     tables: () => tables,

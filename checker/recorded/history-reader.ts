@@ -45,6 +45,11 @@ export class HistoryReader implements TapeSink {
     return this.reader.truncatedLine || this.truncatedLogLine;
   }
 
+  /** See `HistoryCut`. */
+  get completeUntilUs(): number {
+    return this.events.extent.completeUntilUs;
+  }
+
   get hasStart(): boolean {
     return this.events.orphans === 0;
   }

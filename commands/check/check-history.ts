@@ -1,7 +1,9 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { WorkloadDetector } from '../../checker/detect-workload.ts';
+import type { HistoryCut } from '../../checker/invocations.ts';
 import { isForbiddenBy, type RuledOut, ruledOutBy } from '../../checker/isolation/models.ts';
+import { MISSING_OPERATIONS, mayBeMissingWrite } from '../../checker/missing-writes.ts';
 import type { HistoryAnomaly } from '../../checker/recorded/anomaly.ts';
 import { HistoryReader } from '../../checker/recorded/history-reader.ts';
 import { Scalars } from '../../checker/recorded/scalars.ts';
@@ -48,11 +50,16 @@ export interface CheckRequest extends HistoryHints {
   readonly workload?: WorkloadName;
 }
 
-/** Checks a history as it streams in. Throws a `UsageError` if it is malformed or empty. */
+/**
+ * Checks a history as it streams in. Throws a `UsageError` if it is malformed or empty.
+ *
+ * @param cut of a run that did not reach its end; read after the source
+ */
 export async function checkHistory(
   file: string,
   source: AsyncGenerator<Uint8Array>,
   request: CheckRequest,
+  cut?: HistoryCut,
 ): Promise<CheckedHistory> {
   const chunks: Uint8Array[] = [];
   try {
@@ -75,19 +82,21 @@ export async function checkHistory(
     if (all === 0 && guard.failure === undefined) throw noOperations(file, reader);
     // The operations that were not read could explain any anomaly.
     const analysis = guard.failure ? undefined : guard.run(() => checker.conclude(reader.hasStart));
-    const {
-      succeeded = 0,
-      anomalies = [],
-      problem = guard.failure ?? '',
-      notes = [],
-    } = analysis ?? {};
+    const { succeeded = 0, anomalies: found = [], notes = [] } = analysis ?? {};
+    const { completeUntilUs } = cut ?? reader;
+    const doubtful = found.filter((anomaly) =>
+      mayBeMissingWrite(anomaly, workload, checker.operations, completeUntilUs),
+    );
+    const anomalies = found.filter((anomaly) => !doubtful.includes(anomaly));
+    const doubt = doubtful[0] && `${MISSING_OPERATIONS}: ${doubtful[0].text}`;
+    const problem = analysis?.problem ?? guard.failure ?? doubt ?? '';
     const names = anomalies.map(({ name }) => name);
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
     const isInvalid = allowed.length < names.length;
     return {
       file,
       workload,
-      problem,
+      problem: isInvalid ? '' : problem,
       anomalies,
       allowed,
       verdict: isInvalid ? 'invalid' : problem === '' ? 'valid' : 'unknown',

@@ -3,16 +3,19 @@ import { UsageError } from '../../base/usage-error.ts';
 import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
+import { MAY_EXPLAIN } from '../../checker/missing-writes.ts';
+import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import { anomaliesOf } from '../../checker/timestamps/of-file.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import { WorkloadChecker } from '../../checker/workload-checker.ts';
 import { caseFor } from '../../runner/phases/case-for.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
-import { isConclusive } from '../../runner/run/check-partial-run.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
 import { isForeign, labelOfRun } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
+import { PartialHistory } from '../../runner/store/partial-history.ts';
 import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
 import { runNamed } from '../shared/saved-run.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
@@ -32,7 +35,8 @@ export async function checkRun(
   const folder = await runNamed(name, flags);
   const status = readRunStatus(folder);
   if (status.partialHistory) return checkPart(folder.path, status, request);
-  const checked = await checkAgain(folder.path, status.options, request);
+  const part = wasAborted(status) ? new PartialHistory(folder.path) : undefined;
+  const checked = await checkAgain(folder.path, status.options, request, part);
   if (status.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;
   const note = `the run itself was invalid, for a reason outside its history: ${status.cause}`;
   return { ...checked, runVerdict: 'invalid', notes: [...checked.notes, note] };
@@ -49,17 +53,23 @@ async function checkPart(
   const isEmpty = (await firstOperation(path)) === undefined;
   const checked = isEmpty
     ? historyOf([], { all: 0, ok: 0 }, path, labelOfRun(options))
-    : await checkAgain(path, options, request);
+    : await checkAgain(path, options, request, new PartialHistory(path));
   const invalid = { ...checked, verdict: 'invalid', problem: '' } as const;
   if (status.verdict === 'invalid') {
     return { ...invalid, notes: [...checked.notes, problem, `the run found: ${status.cause}`] };
   }
-  if (checked.verdict !== 'invalid') return { ...checked, verdict: 'unknown', problem };
-  if (isConclusive(await checkerOf(options), options)) {
-    return { ...invalid, notes: [...checked.notes, problem] };
-  }
-  const caveat = `the missing operations may explain what follows; to decide: ${formatCommand('replay', [path])}`;
-  return { ...checked, verdict: 'unknown', problem, notes: [...checked.notes, caveat] };
+  if (checked.verdict === 'invalid') return { ...invalid, notes: [...checked.notes, problem] };
+  if (!checked.problem.includes(MAY_EXPLAIN)) return { ...checked, verdict: 'unknown', problem };
+  const { isSimulated } = targetOf(options);
+  const advice = isSimulated ? [`to decide: ${formatCommand('replay', [path])}`] : [];
+  return { ...checked, problem, notes: [...checked.notes, checked.problem, ...advice] };
+}
+
+/** A run that is aborted saves its verdict, but does not wait for its operations. */
+function wasAborted({ summary }: RunStatus): boolean {
+  if (summary === undefined) return false;
+  const complete = summary.checks.find(({ name }) => name === COMPLETE_CHECK.name);
+  return summary.aborted === true || (complete?.verdict === 'unknown' && !summary.endedEarly);
 }
 
 async function checkerOf(options: RunOptions): Promise<HistoryChecker> {
@@ -75,8 +85,9 @@ async function checkAgain(
   path: string,
   options: RunOptions,
   request: CheckRequest,
+  part: PartialHistory | undefined,
 ): Promise<CheckedHistory> {
-  const checked = await checkValues(path, options, request);
+  const checked = await checkValues(path, options, request, part);
   // The rules on timestamps are those of the run's own workload and isolation level.
   if (isForeign(options.case) || request.workload || request.model) return checked;
   const { keys } = caseFor(options, await kindOf(options.case));
@@ -97,40 +108,42 @@ async function checkValues(
   path: string,
   options: RunOptions,
   request: CheckRequest,
+  part: PartialHistory | undefined,
 ): Promise<CheckedHistory> {
+  const chunks = part ? linesOf(part.all()) : historyChunks(path);
   if (isForeign(options.case) && request.workload !== undefined) {
-    return checkHistory(path, historyChunks(path), request);
+    return checkHistory(path, chunks, request, part);
   }
   const checker = await checkerOf(options);
   if (!(checker instanceof WorkloadChecker))
-    return checkWith(new GuardedChecker(checker, options.case), path, labelOfRun(options));
+    return checkWith(new GuardedChecker(checker, options.case), path, labelOfRun(options), part);
   // The model depends on the SQL dialect, which the first operation records.
   const first = await firstOperation(path);
   if (first !== undefined) checker.observe(first);
   const { workload, model, hints } = checker;
-  return checkHistory(path, historyChunks(path), {
-    workload,
-    model,
-    // The tables of a case start empty.
-    initialValue: { value: null },
-    ...hints,
-    ...request,
-  });
+  // The tables of a case start empty.
+  const ofCase = { workload, model, initialValue: { value: null }, ...hints };
+  return checkHistory(path, chunks, { ...ofCase, ...request }, part);
+}
+
+async function* linesOf(history: AsyncIterable<Op>): AsyncGenerator<Uint8Array> {
+  for await (const op of history) yield Buffer.from(`${JSON.stringify(op)}\n`);
 }
 
 async function checkWith(
   checker: HistoryChecker,
   file: string,
   workload: string,
+  part: PartialHistory | undefined,
 ): Promise<CheckedHistory> {
   const operations = { all: 0, ok: 0 };
-  for await (const op of readHistory(file)) {
+  for await (const op of part?.all() ?? readHistory(file)) {
     checker.observe(op);
     operations.all++;
     if (op.outcome === 'ok') operations.ok++;
   }
   if (operations.all === 0) throw new UsageError(`${file}: no operations found`);
-  return historyOf(checker.conclude(), operations, file, workload);
+  return historyOf(checker.conclude(part), operations, file, workload);
 }
 
 function historyOf(

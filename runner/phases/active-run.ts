@@ -6,7 +6,7 @@ import { LivenessClock } from '../../cases/shared/client/liveness-clock.ts';
 import { SharedSchedule } from '../../cases/shared/client/shared-schedule.ts';
 import type { SchemaChanger } from '../../cases/shared/schema-changes/index.ts';
 import { messageOf } from '../../checker/error-message.ts';
-import type { Op, Origin } from '../../checker/history.ts';
+import type { Invocation, Op, Origin } from '../../checker/history.ts';
 import { Waits } from '../../checker/recovery/waits.ts';
 import { InvariantsFailed, violationIn } from '../../cluster/checks/index.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
@@ -260,6 +260,7 @@ export class ActiveRun {
       source,
       history: {
         record: (op, origin) => this.record(this.numbered(op), origin),
+        invoke: (invocation) => this.invoke(invocation),
         inFlight: (change, invokedAtUs) => {
           if (invokedAtUs !== undefined) this.inFlight.change(invokedAtUs, change);
           this.tally.unfinished += change;
@@ -286,6 +287,16 @@ export class ActiveRun {
     const index = this.operations++;
     if (op.txn === undefined || this.input.case.keys === undefined) return { index, ...op };
     return { index, ...op, completeUntilUs: this.inFlight.oldestUs ?? op.completedAtUs };
+  }
+
+  private invoke(invocation: Invocation): void {
+    if (!this.checker.needsInvocations) return;
+    this.checker.invocations.invoke(invocation);
+    try {
+      this.input.observer.invocation?.(invocation);
+    } catch (error) {
+      this.observerError ??= { error };
+    }
   }
 
   /**

@@ -7,7 +7,7 @@ import type { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
-import type { Op, Origin } from '../../checker/history.ts';
+import type { Invocation, Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
@@ -108,6 +108,8 @@ export interface ServersOutcome {
 /** Receives the events of a run. An observer that throws ends the run. */
 export interface Observer {
   operation(op: Op, origin?: Origin): void;
+  /** Only if the case's checks need the operations in flight to judge a partial history. */
+  invocation?(invocation: Invocation): void;
   log(line: LogLine): void;
   /** A message from the case to the user. */
   say(text: string): void;

@@ -7,6 +7,7 @@ import { withKnownResponses } from '../../checker/contract/known-defects.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
+import { asIndeterminate, type HistoryCut, OpenInvocations } from '../../checker/invocations.ts';
 import { PROGRESS_CHECK } from '../../checker/progress.ts';
 import {
   type BreachesByOutcome,
@@ -43,6 +44,9 @@ export interface PhasesEnd {
 /** The checks of every run. Each target extends them with those that it has evidence for. */
 export abstract class RunChecker {
   protected readonly history: GuardedChecker;
+  readonly invocations = new OpenInvocations();
+  private latest: Op | undefined = undefined;
+  private cut: HistoryCut | undefined = undefined;
   readonly catalogue = new CatalogueChecks();
   readonly timestamps: TimestampChecker | undefined;
   protected abstract contract: RunContract | undefined;
@@ -79,7 +83,22 @@ export abstract class RunChecker {
   /** Adds what depends on the verdicts of all those checks. */
   abstract finalResult(result: PhasesResult): PhasesResult;
 
+  get needsInvocations(): boolean {
+    return this.history.needsWholeHistory;
+  }
+
+  /** Tells the case's checks that the run was aborted, and what was in flight. */
+  cutHistory(): void {
+    const { index = -1, completedAtUs = 0 } = this.latest ?? {};
+    // An operation that began after the last completion has influenced none.
+    const open = this.invocations.all.filter(({ invokedAtUs }) => invokedAtUs <= completedAtUs);
+    for (const op of asIndeterminate(open, index + 1, completedAtUs)) this.history.observe(op);
+    this.cut = { completeUntilUs: Number.POSITIVE_INFINITY };
+  }
+
   observe(op: Op): void {
+    this.latest = op;
+    this.invocations.complete(op);
     this.history.observe(op);
     this.catalogue.observe(op);
     this.timestamps?.observe(op);
@@ -164,7 +183,7 @@ export abstract class RunChecker {
 
   protected concludeHistory(): CheckResult[] {
     return [
-      ...excuseUndecided(this.accept(this.history.conclude()), PROGRESS_CHECK.name),
+      ...excuseUndecided(this.accept(this.history.conclude(this.cut)), PROGRESS_CHECK.name),
       ...(this.timestamps?.conclude() ?? []),
     ];
   }

@@ -63,6 +63,7 @@ async function checkedResult(run: ActiveRun, ending: PhaseEnding): Promise<Phase
   await run.input.cluster.stop();
   // Real servers may log more while the remaining faults are healed.
   run.drainLogs();
+  if (!isComplete) checker.cutHistory();
   const checks = checker.conclude({
     phases: outcome.phases.length,
     abortReason: ending.why,

@@ -1,6 +1,6 @@
 import { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import { runCheck } from '../../checker/check.ts';
-import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
+import { type CheckResult, compose } from '../../checker/checker.ts';
 import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
@@ -20,9 +20,9 @@ import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
-import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { LogSample } from '../store/log-sample.ts';
+import { PartialHistory } from '../store/partial-history.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { latestReport, plannedIn } from '../store/run-status.ts';
 import { StoreError } from '../store/store-error.ts';
@@ -37,21 +37,12 @@ const LEFT_OPEN =
 const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => windowOf([], 0) };
 
 /**
- * Whether a violation in a partial history counts. If missing operations could explain it, a
- * simulated run is repeated instead, which a run on real servers cannot be.
- */
-export function isConclusive(checker: HistoryChecker, options: RunOptions): boolean {
-  return checker.needsWholeHistory !== true || !targetOf(options).isSimulated;
-}
-
-/**
  * Checks the history of a run whose process died. A violation in it gets a report in the run's
  * folder. Returns undefined if there is none.
  */
 export async function checkPartialRun(folder: RunFolder): Promise<RunReport | undefined> {
   const loaded = await loadDefinitions(folder.readRecord().options);
   const workload = caseFor(loaded.options, loaded.kind);
-  if (!isConclusive(workload.checker(), loaded.options)) return undefined;
   const result = await checkHistory(folder, workload, loaded.options, PROCESS_DIED);
   if (compose(result.checks).verdict !== 'invalid') return undefined;
   return saveResult(folder, loaded.options, workload, result);
@@ -156,7 +147,8 @@ async function checkHistory(
     expectsKnownPanic: memory.knownPanic === 'expect',
   });
   let simulatedUs = 0;
-  for await (const op of readHistory(folder.path)) {
+  const history = new PartialHistory(folder.path);
+  for await (const op of history.completed()) {
     checker.observe(op);
     timestamps?.observe(op);
     const record = comparisonIn(workload.name, op) ?? failureIn(op);
@@ -166,6 +158,7 @@ async function checkHistory(
     series.add(op);
     simulatedUs = op.completedAtUs;
   }
+  for (const op of history.inFlight) checker.observe(op);
   return {
     phases: [],
     nodes: [],
@@ -186,7 +179,7 @@ async function checkHistory(
       ...[...quota.results(), ...catalogue.judge([])].filter(
         ({ verdict }) => verdict === 'invalid',
       ),
-      ...checker.conclude(),
+      ...checker.conclude(history),
       ...(timestamps?.conclude() ?? []),
     ].map((check) => acceptExpected(check, expectedFindings)),
   };
@@ -194,6 +187,6 @@ async function checkHistory(
 
 async function operations({ path }: RunFolder, wanted: ReadonlySet<number>): Promise<Op[]> {
   const found: Op[] = [];
-  for await (const op of readHistory(path)) if (wanted.has(op.index)) found.push(op);
+  for await (const op of new PartialHistory(path).all()) if (wanted.has(op.index)) found.push(op);
   return found;
 }

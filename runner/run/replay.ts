@@ -178,6 +178,7 @@ async function repeat(saved: SavedRun, { history, progress, files, stopping }: R
       if (atReport === undefined) history.add(op);
       files?.operation(op);
     },
+    invocation: (invocation) => files?.invocation?.(invocation),
     ...(files && { log: (line) => files.log(line) }),
     step(state) {
       progress.update(state);

@@ -1,4 +1,4 @@
-import type { Op } from '../../checker/history.ts';
+import type { Invocation, Op } from '../../checker/history.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import { describeEnding } from '../phases/early-end.ts';
@@ -49,6 +49,10 @@ export class RunObserver implements Observer {
 
   operation(op: Op): void {
     this.write(() => this.history.append(op));
+  }
+
+  invocation(invocation: Invocation): void {
+    this.write(() => this.history.invoke(invocation));
   }
 
   log(line: LogLine): void {

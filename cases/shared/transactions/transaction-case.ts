@@ -82,6 +82,8 @@ class Transactor extends PacedClient {
     const operation = this.next();
     let { value } = operation;
     const begun = this.begun(operation.f, () => value);
+    const { f, invokedAtUs } = begun;
+    this.ctx.history.invoke?.({ process: this.client.process, f, value, invokedAtUs });
     this.userSession = undefined;
     const txn = this.client.inStyle(session, operation);
     this.accesses = txn.accesses;
