@@ -78,18 +78,20 @@ export function countPerformance(measured: PerformanceSamples): PerformanceCount
     latencyUs: histogramOf(load.flatMap(({ latencyUs }) => latencyUs ?? [])),
     verificationBytes: histogramOf(verifications.map(({ bytes }) => bytes)),
     verificationBytesPer1000Rows: histogramOf(perRows),
-    ...(slope > 0 && { verificationBytesPer1000AddedRows: histogramOf([1000 * slope]) }),
+    ...(slope !== undefined && { verificationBytesPer1000AddedRows: histogramOf([1000 * slope]) }),
     serverBytes: Object.fromEntries(
       Object.entries(serverMemory).map(([component, bytes]) => [component, histogramOf(bytes)]),
     ),
   };
 }
 
-/** Zero if the table has hardly grown. */
-function bytesPerAddedRow(verifications: readonly { rows: number; bytes: number }[]): number {
+/** Undefined if the table has hardly grown; zero if the memory has not. */
+function bytesPerAddedRow(
+  verifications: readonly { rows: number; bytes: number }[],
+): number | undefined {
   const [first, last] = [verifications[0], verifications.at(-1)];
-  if (!first || !last || last.rows - first.rows < LEAST_ADDED_ROWS) return 0;
-  return (last.bytes - first.bytes) / (last.rows - first.rows);
+  if (!first || !last || last.rows - first.rows < LEAST_ADDED_ROWS) return undefined;
+  return Math.max(0, last.bytes - first.bytes) / (last.rows - first.rows);
 }
 
 function peakMemory(subject: string, bytes: Histogram, dependsOn: Figure['dependsOn']): Figure {

@@ -83,6 +83,19 @@ test('simulated runs with different seeds have different quota probes', () => {
   ]);
 });
 
+test('two runs differ in their set-up if one fault of their plans is longer', () => {
+  const stored = readStoredReport(join(home, OLD_RUNS[1]));
+  const fault = {
+    atUs: 1,
+    nemesis: 'plan',
+    fault: 'kill',
+    target: 'pd-0',
+    parameters: {},
+  } as const;
+  const until = (untilUs: number) => comparedRun({ ...stored, plan: [{ ...fault, untilUs }] });
+  expect(compareResults(until(5), until(6)).setup).toMatchObject([{ name: 'fault plan' }]);
+});
+
 test('a run does not differ from itself', async () => {
   const { stdout } = await report(OLD_RUNS[1], OLD_RUNS[1], '--json');
   const { setup, figures } = JSON.parse(stdout) as ResultComparison;

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
-import { describeFigure } from '../../reports/comparison/comparison-words.ts';
+import { describeTrend } from '../../reports/comparison/trend-words.ts';
 import { describeExtent, evidenceOfHarm, leadingHarms } from '../../reports/failures/describe.ts';
 import { type LatestResults, latestOf, titleOf } from '../../reports/latest.ts';
 import type { IndexedFailure } from '../../reports/model/store-index.ts';
@@ -29,26 +29,14 @@ export function worstOfNight(out: string, newest: SoakFolder): WorstSoak {
   const night = isRunning ? undefined : latestOf({ runs: [], soaks: readSoaks(out) });
   const worst = night?.results[0];
   if (!night || !worst) return { folder: newest.path };
-  const overview = joined([overviewOf(night), oneLine(describeTrend(out, night))]);
+  const overview = joined([overviewOf(night), oneLine(trendLine(out, night))]);
   return { folder: join(dirname(newest.path), worst.name), overview };
 }
 
-/** Empty if no soak of the night has an earlier one with the same load. */
-function describeTrend(out: string, { results }: LatestResults): string {
-  const names = new Set(results.map(({ name }) => name));
-  const nights = readTrends(out, () => '')
-    .flatMap((trend) => trend.nights.slice(-1))
-    .filter(({ name }) => names.has(name));
-  const worse = nights.flatMap(({ name, worse: { figures = [] } = {} }) =>
-    figures.map((figure) => `${describeFigure(figure)} in ${name}`),
-  );
-  if (worse.length > 0) {
-    return `trend: worse than the nights before: ${shortened(worse.join('; '), TREND_CHARS)}`;
-  }
-  if (nights.length === 0) return '';
-  return nights.some(({ wasCompared }) => wasCompared)
-    ? 'trend: no figure is clearly worse than on the nights before'
-    : 'trend: too few comparable samples';
+function trendLine(out: string, { results }: LatestResults): string {
+  const trends = readTrends(out, () => '');
+  const soaks = results.map(({ name }) => name);
+  return `trend: ${shortened(describeTrend(trends, soaks), TREND_CHARS)}`;
 }
 
 function overviewOf({ verdict, lead, harms, failures, results }: LatestResults): string {

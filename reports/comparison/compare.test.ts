@@ -66,7 +66,7 @@ describe('soaks with different seeds', () => {
     expect(new Set(comparison.figures.map(({ result }) => result))).toEqual(
       new Set(['too few samples']),
     );
-    expect(describeComparison(comparison)).toContain('too few samples');
+    expect(describeComparison(comparison)).toContain(`cannot tell for 7 figures, such as ${KILL}`);
   });
 
   test('do not report a certain change of 5 %', () => {
@@ -115,6 +115,17 @@ test('nor do they hide it in the mean of a seed, even beside negligible downtime
   expect(worse).toEqual([KILL]);
 });
 
+test('memory that does not grow with the rows is a sample of zero', () => {
+  const worse = worseWithDoubled((nth, factor) => {
+    const verifications = [10, 300].map((rows) => ({
+      rows,
+      bytes: 30_000 * (nth + 1) + (factor - 1) * 10 * rows,
+    }));
+    return { performance: countPerformance({ load: [], verifications, serverMemory: {} }) };
+  });
+  expect(worse).toEqual(['memory of the verification per added row']);
+});
+
 test('a doubled cost of each row is found although the fixed cost of the seeds varies', () => {
   const worse = worseWithDoubled((nth, factor) => {
     const verifications = [10, 150, 300].map((rows) => ({
@@ -126,7 +137,7 @@ test('a doubled cost of each row is found although the fixed cost of the seeds v
   expect(worse).toEqual(['memory of the verification per added row']);
 });
 
-test('a higher peak is found although the memory of both runs has grown from little', () => {
+test('two runs have one peak each, which decides nothing but is named if it has doubled', () => {
   const withMebibytes = (...samples: number[]): ComparedResult => {
     const counters = {
       performance: countPerformance({
@@ -140,7 +151,9 @@ test('a higher peak is found although the memory of both runs has grown from lit
   // TiDB v8.5.3 in its first minute, without and with 400 MiB more of live heap.
   const base = withMebibytes(306, 541, 776, 1015, 1252, 1453, 1454, 1471, 1489, 1507, 1527);
   const larger = withMebibytes(768, 951, 1185, 1422, 1660, 1898, 2136, 2374, 2612, 2850, 3096);
-  expect(named('worse', compareResults(base, larger))).toEqual(['peak memory of TiDB']);
+  const comparison = compareResults(base, larger);
+  expect(comparison.figures).toMatchObject([{ samples: [1, 1], result: 'too few samples' }]);
+  expect(describeComparison(comparison)).toContain('such as peak memory of TiDB');
 });
 
 describe('like is compared with like', () => {

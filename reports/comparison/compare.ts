@@ -2,7 +2,7 @@
 import type { Figure, FigureCondition } from '../../checker/figures.ts';
 import type { ComparedSide, ResultComparison } from '../model/comparison.ts';
 import { compareFailures, type FailuresOfResult } from './compare-failures.ts';
-import { compareFigures, type FigureRules } from './compare-figures.ts';
+import { compareFigures, type FigureRules, SIGNIFICANCE } from './compare-figures.ts';
 import type { SampledRun } from './sampled-run.ts';
 
 /** A stored result, as far as it is compared. */
@@ -27,7 +27,12 @@ export interface SetupEntry {
 /** Memory grows with the length of a run. Up to this ratio, that is no clear change. */
 const SIMILAR_LENGTH = 1.2;
 
-export function compareResults(a: ComparedResult, b: ComparedResult): ResultComparison {
+/** @param level the significance level for all figures together */
+export function compareResults(
+  a: ComparedResult,
+  b: ComparedResult,
+  level: number = SIGNIFICANCE,
+): ResultComparison {
   const differences = differencesOf(a, b);
   const withRole = (role: SetupEntry['role']) => differences.filter((one) => one.role === role);
   const loads = withRole('load').map(({ name }) => name);
@@ -48,9 +53,9 @@ export function compareResults(a: ComparedResult, b: ComparedResult): ResultComp
     kind: b.kind,
     a: a.side,
     b: b.side,
-    setup: differences.map(({ role: _, ...difference }) => difference),
+    setup: withoutImpliedPlan(differences).map(({ role: _, ...difference }) => difference),
     failures: compareFailures(a, b),
-    figures: compareFigures(runsOfA, runsOfB, { design, isComparable }),
+    figures: compareFigures(runsOfA, runsOfB, { design, level, isComparable }),
     notes: [
       a.isSimulated !== b.isSimulated &&
         'Only one result is simulated, so no figure is comparable.',
@@ -86,9 +91,17 @@ function differencesOf(a: ComparedResult, b: ComparedResult) {
     .sort((x, y) => placeOf(x.name) - placeOf(y.name));
 }
 
+/** A digest of the fault plan tells nothing new if the seeds or the listed faults differ. */
+function withoutImpliedPlan<T extends { readonly name: string }>(differences: readonly T[]): T[] {
+  const isImplied = differences.some(({ name }) => IMPLY_ANOTHER_PLAN.includes(name));
+  return differences.filter(({ name }) => !isImplied || name !== 'fault plan');
+}
+
+const IMPLY_ANOTHER_PLAN = ['seed', 'faults', 'kinds of fault'];
+
 /** The settings come between these. */
 const FIRST = ['version', 'commit', 'Wavetank', 'case'];
-const LAST = ['faults', 'kinds of fault', 'machine'];
+const LAST = ['faults', 'kinds of fault', 'fault plan', 'machine'];
 
 function placeOf(name: string): number {
   return FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(name) + 1;

@@ -14,6 +14,9 @@ import type {
   ResultComparison,
 } from '../model/comparison.ts';
 
+/** A change by this factor must have been visible before a figure is called unchanged. */
+export const VISIBLE_RATIO = 2;
+
 const FORMATS: Readonly<Record<FigureUnit, (value: number) => string>> = {
   seconds: (value) => span(Math.round(value * SECOND_US)),
   bytes: (value) => formatSize(Math.round(value)),
@@ -46,12 +49,51 @@ export function describeFigure({ name, unit, a, b }: ComparedFigure): string {
   return `${name}, ${formatFigure(a, unit)} → ${formatFigure(b, unit)}`;
 }
 
-/** `other figures: 3 with no clear difference, 2 incomparable`. */
-export function describeOthers(figures: readonly ComparedFigure[]): string {
-  const counts = [...groupBy(figures, ({ result }) => result)].map(
-    ([result, { length }]) => `${length} ${result === 'incomparable' ? '' : 'with '}${result}`,
-  );
-  return `other figures: ${counts.join(', ')}`;
+/** Whether a regression is neither shown nor ruled out. */
+export function isUndecided({ result }: ComparedFigure): boolean {
+  return result === 'too few samples' || result === 'incomparable';
+}
+
+/** The larger value divided by the smaller one. */
+export function ratioOf({ a, b }: Pick<ComparedFigure, 'a' | 'b'>): number {
+  return a === undefined || b === undefined || a === b ? 1 : Math.max(a, b) / Math.min(a, b);
+}
+
+/** Whether its values are comparable, and B is at least twice as bad, whatever the test says. */
+export function looksWorse(figure: ComparedFigure): boolean {
+  const { a = 0, b = 0, worseIf, result } = figure;
+  const direction = b > a ? 'higher' : 'lower';
+  return result !== 'incomparable' && direction === worseIf && ratioOf(figure) >= VISIBLE_RATIO;
+}
+
+/**
+ * Puts first the figures that look worse. Every rise from zero has the same infinite ratio, so a
+ * share counts by its points, and a rise from zero of another figure only as a doubling.
+ */
+export function byWorsening(x: ComparedFigure, y: ComparedFigure): number {
+  const sizeOf = (figure: ComparedFigure): number => {
+    const { a = 0, b = 0, unit } = figure;
+    if (!looksWorse(figure)) return 0;
+    if (unit === 'share') return 100 * Math.abs(b - a);
+    return a === 0 ? VISIBLE_RATIO : ratioOf(figure);
+  };
+  return sizeOf(y) - sizeOf(x) || 0;
+}
+
+export function describeResult({ result }: Pick<ComparedFigure, 'result'>): string {
+  return result === 'too few samples' ? 'cannot tell' : result;
+}
+
+/** `other figures: 3 with no clear difference, cannot tell for 4, 2 incomparable`. */
+export function describeOthers(
+  figures: readonly ComparedFigure[],
+  label = 'other figures',
+): string {
+  const counts = [...groupBy(figures, describeResult)].map(([result, { length }]) => {
+    if (result === 'cannot tell') return `${result} for ${length}`;
+    return `${length} ${result === 'incomparable' ? '' : 'with '}${result}`;
+  });
+  return `${label}: ${counts.join(', ')}`;
 }
 
 /** `lost data, a leak in 3 seeds`. */
@@ -82,8 +124,14 @@ export function describeComparison({ failures, figures }: ResultComparison): str
     ...figuresThat('better', countOf('better')),
     ...figuresThat('different', countOf('higher', 'lower')),
   ];
-  if (changes.length > 0) return changes.join('; ');
-  if (countOf('no clear difference') > 0) return 'no clear difference';
-  const reason = countOf('incomparable') > 0 ? 'no comparable figure' : 'too few samples';
+  const undecided = figures.filter(isUndecided);
+  const [suspect] = undecided.filter(looksWorse).sort(byWorsening);
+  const example = suspect ? `, such as ${describeFigure(suspect)}` : '';
+  const untold = `cannot tell for ${counted(undecided.length, 'figure')}${example}`;
+  if (changes.length > 0) return [...changes, ...(suspect ? [untold] : [])].join('; ');
+  const unchanged = countOf('no clear difference');
+  if (unchanged > 0 && undecided.length === 0) return 'no clear difference';
+  if (unchanged > 0) return `${untold}; no clear difference in ${count(unchanged)}`;
+  const reason = countOf('too few samples') > 0 ? untold : 'cannot tell: no comparable figure';
   return `no failure appeared or disappeared; ${reason}`;
 }

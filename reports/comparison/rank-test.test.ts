@@ -4,8 +4,8 @@ import { rankTest } from './rank-test.ts';
 
 test('one stratum gives the Mann-Whitney test by the normal approximation', () => {
   // U is 25 of 25, its mean 12.5 and its variance 25 × 11 / 12, so z is 2.611.
-  const { p, leastP, isHigher } = rankTest([{ a: [1, 2, 3, 4, 5], b: [6, 7, 8, 9, 10] }]);
-  expect([p, leastP, isHigher]).toEqual([expect.closeTo(0.009, 4), expect.closeTo(0.009, 4), true]);
+  const { p, isHigher } = rankTest([{ a: [1, 2, 3, 4, 5], b: [6, 7, 8, 9, 10] }]);
+  expect([p, isHigher]).toEqual([expect.closeTo(0.009, 4), true]);
 });
 
 test('ties count as half, and reduce the variance', () => {

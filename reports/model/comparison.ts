@@ -58,7 +58,10 @@ export interface ComparedFailure {
   readonly count: number;
 }
 
-/** `higher` and `lower` are clear changes of a figure for which neither is a regression. */
+/**
+ * `higher` and `lower` are clear changes of a figure for which neither is a regression. With
+ * `too few samples`, a regression is neither shown nor ruled out; reports say "cannot tell".
+ */
 export type FigureResult =
   | 'worse'
   | 'better'
@@ -74,6 +77,8 @@ export interface ComparedFigure {
   readonly name: string;
   /** The unit of its values. A `share` is between 0 and 1. */
   readonly unit: FigureUnit;
+  /** The direction of a regression; absent if neither is one. */
+  readonly worseIf?: 'higher' | 'lower';
   /** Its value in A; absent without a sample. */
   readonly a?: number;
   /** Its value in B; absent without a sample. */

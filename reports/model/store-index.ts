@@ -25,10 +25,17 @@ export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt'> {
   /** Of the database. */
   readonly version: string;
   readonly commit?: string;
-  /** Whether any figure had enough comparable samples, on this night and the one before. */
-  readonly wasCompared: boolean;
-  /** What is clearly worse than before, and the link to its comparison with the last night. */
-  readonly worse?: { readonly figures: readonly ComparedFigure[]; readonly link: string };
+  /** What is clearly worse than before, and the link to a comparison that shows it. */
+  readonly worse?: { readonly figures: readonly WorseFigure[]; readonly link: string };
+  /** The number of figures for which a regression is ruled out. */
+  readonly notWorse: number;
+  /** The figures for which it is neither shown nor ruled out; only of the last night. */
+  readonly undecided?: readonly ComparedFigure[];
+}
+
+export interface WorseFigure extends ComparedFigure {
+  /** The start of the oldest night, if the figure is worse than on that; absent after a step. */
+  readonly since?: string;
 }
 
 export interface TrendFigure {

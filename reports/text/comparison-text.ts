@@ -1,12 +1,16 @@
 import { counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import {
+  byWorsening,
   describeChange,
   describeComparison,
   describeFailureHarms,
   describeOthers,
+  describeResult,
   formatFigure,
   hasChanged,
+  isUndecided,
+  looksWorse,
 } from '../comparison/comparison-words.ts';
 import type { ComparedFailure, ComparedFigure, ResultComparison } from '../model/comparison.ts';
 import { signed } from '../wording.ts';
@@ -57,12 +61,15 @@ function failureLines({ failures, kind }: ResultComparison, { verbose }: TextOpt
 }
 
 function figureLines(figures: readonly ComparedFigure[], options: TextOptions): string[] {
-  const most = figures.filter(hasChanged).length + UNCHANGED_SHOWN;
-  const comparable = figures.filter(({ result }) => result !== 'incomparable');
-  const shown = options.verbose ? figures : comparable.slice(0, most);
-  if (shown.length === 0) return [];
+  // A row that cannot tell is noise, unless its values look worse.
+  const suspects = figures.filter((one) => isUndecided(one) && looksWorse(one)).sort(byWorsening);
+  const unchanged = figures.filter(({ result }) => result === 'no clear difference');
+  const others = [...suspects, ...unchanged].slice(0, UNCHANGED_SHOWN);
+  const shown = options.verbose ? figures : [...figures.filter(hasChanged), ...others];
+  if (shown.length === 0) return figures.length === 0 ? [] : [describeOthers(figures, 'figures')];
   const cells = shown.map((figure) => {
-    const { name, unit, a, b, result } = figure;
+    const { name, unit, a, b } = figure;
+    const result = describeResult(figure);
     // As in benchstat, a change that may be noise is not given as a number.
     const verdict = hasChanged(figure) ? `${describeChange(figure)} ${result}`.trim() : result;
     return [oneLine(name), formatFigure(a, unit), formatFigure(b, unit), verdict] as const;
@@ -75,6 +82,6 @@ function figureLines(figures: readonly ComparedFigure[], options: TextOptions): 
       .join('  ')
       .trimEnd(),
   );
-  const hidden = figures.slice(shown.length);
+  const hidden = figures.filter((figure) => !shown.includes(figure));
   return hidden.length === 0 ? lines : [...lines, describeOthers(hidden)];
 }

@@ -8,7 +8,7 @@ import { harmsOf } from '../../reports/failures/rank.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { targetName } from '../../reports/target-name.ts';
 import { composeMeasurements } from '../report/compose-measurements.ts';
-import { entriesOfSettings, entriesOfVersions } from './setup.ts';
+import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from './setup.ts';
 
 export function comparedRun(report: RunReport): ComparedResult {
   const { summary, configuration, versions, phases } = report;
@@ -21,6 +21,11 @@ export function comparedRun(report: RunReport): ComparedResult {
     isSimulated &&
     configuration.some(({ name, value }) => name === 'quota-probe' && value === 'on');
   const safety = phases.find(({ name }) => name === 'safety');
+  // The times of a reported plan include the set-up, whose length differs between builds.
+  const startUs = safety?.fromUs ?? 0;
+  const plan = report.plan.map((fault) => {
+    return { ...fault, atUs: fault.atUs - startUs, untilUs: fault.untilUs - startUs };
+  });
   // A run of an earlier release has no such counters, but it has the data of its charts.
   const counters = {
     [PERFORMANCE.name]: countPerformance(composeMeasurements(report, 0)),
@@ -35,6 +40,7 @@ export function comparedRun(report: RunReport): ComparedResult {
       ...entriesOfSettings([{ name: 'case', value: summary.case }, ...configuration]),
       { name: 'faults', value: `${count(faults.length)} injected` },
       { name: 'kinds of fault', value: [...new Set(faults)].sort().join(', ') },
+      { name: 'fault plan', value: describeFaultPlan(plan) },
     ],
     isSimulated,
     lengthUs: safety === undefined ? 0 : safety.untilUs - safety.fromUs,

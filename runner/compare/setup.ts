@@ -1,4 +1,6 @@
 /** The set-up of a result, as a comparison lists it. */
+import { createHash } from 'node:crypto';
+import type { Template } from '../../nemesis/fault.ts';
 import type { SetupEntry } from '../../reports/comparison/compare.ts';
 import type { ReportedSetting, Versions } from '../../reports/model/run-report.ts';
 import { CASE_SETTINGS } from '../settings/options.ts';
@@ -23,6 +25,21 @@ export function entriesOfSettings(settings: readonly ReportedSetting[]): SetupEn
       if (PROBE.has(name)) return { name, value, role: 'probe' };
       return LOAD.has(name) ? { name, value, role: 'load' } : { name, value };
     });
+}
+
+const FAULTS_NAMED = 2;
+
+/** `kill pd-leader, pause tikv-0, … (digest 1a2b3c4d)`. The digest covers times and parameters. */
+export function describeFaultPlan(faults: readonly Template[]): string {
+  const named = [...new Set(faults.map(({ fault, target }) => `${fault} ${target}`.trim()))];
+  const shown = named.length > FAULTS_NAMED ? [...named.slice(0, FAULTS_NAMED), '…'] : named;
+  const digest = createHash('sha256').update(JSON.stringify(faults, sortKeys)).digest('hex');
+  return faults.length === 0 ? 'empty' : `${shown.join(', ')} (digest ${digest.slice(0, 8)})`;
+}
+
+function sortKeys(_key: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([x], [y]) => (x < y ? -1 : 1)));
 }
 
 /** @param version of the database */

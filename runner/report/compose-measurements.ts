@@ -42,7 +42,7 @@ function undisturbedLoad(run: RecordedRun, safety: Phase): PerformanceSamples['l
   const [busiest] = operations
     .map((series) => ({ ...series, total: successesIn(buckets, series.ok) }))
     .sort((a, b) => b.total - a.total);
-  if (!busiest?.total) return [];
+  if (busiest === undefined) return [];
   const size = Math.ceil(
     Math.max(buckets.length / MOST_INTERVALS, SHORTEST_INTERVAL_US / bucketUs),
   );

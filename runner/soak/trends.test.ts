@@ -1,7 +1,8 @@
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { countBreaches } from '../../checker/quota/breach-counts.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
@@ -30,12 +31,11 @@ const worseNights = (): string[] =>
 const lastLine = async (): Promise<string | undefined> =>
   (await wavetankIn(home, 'report', '--no-open')).stderr.split('\n').at(-1);
 
-test('of 30 nights with a step on the 20th, only that one is marked, and has a page', () => {
+test('of 30 nights with a step on the 20th, that one and the last are marked', () => {
   for (let day = 1; day <= 30; day++) night(day, { downtime: day < 20 ? 1 : 2 });
-  expect(worseNights()).toEqual(['ledger-20']);
-  expect(readdirSync(join(out, 'compare'))).toEqual([
-    expect.stringMatching(/^ledger-19_ledger-20_\w+\.html$/),
-  ]);
+  expect(worseNights()).toEqual(['ledger-20', 'ledger-30']);
+  const pages = readdirSync(join(out, 'compare')).map((name) => name.replace(/_\w+\.html$/, ''));
+  expect(pages).toEqual(expect.arrayContaining(['ledger-19_ledger-20', 'ledger-1_ledger-30']));
   const [{ figures = [] } = {}] = readTrends(out, () => '');
   expect(figures.map(({ values }) => values.length)).toEqual(new Array(7).fill(30));
 });
@@ -56,14 +56,60 @@ test('soaks of another case have a trend of their own', () => {
 
 test('the overview of a night ends with one line about the trend', async () => {
   night(1, {}, 2);
-  expect(await lastLine()).not.toContain('trend');
+  expect(await lastLine()).toBe(
+    'trend: cannot tell: no earlier night has figures of the same set-up',
+  );
   night(2);
-  expect(await lastLine()).toBe('trend: too few comparable samples');
+  expect(await lastLine()).toBe('trend: cannot tell for 7 figures');
+  rmSync(join(out, 'soak/ledger-1'), { recursive: true });
   night(3);
   expect(await lastLine()).toBe('trend: no figure is clearly worse than on the nights before');
   night(4, { downtime: 2 });
   expect(await lastLine()).toMatch(
     /^trend: worse than the nights before: downtime when TiKV was killed, 1\d\S* s → \d\d\S* s in ledger-4$/,
+  );
+});
+
+test('a downtime that grows by 20 % a night is worse than on the oldest night', async () => {
+  for (let day = 1; day <= 14; day++) {
+    saveNight(out, day, measuredSeeds(1000, 10, { downtime: 1.2 ** (day - 1) }));
+  }
+  expect(worseNights()).toEqual(['ledger-14']);
+  expect(await lastLine()).toContain(
+    'trend: worse than the oldest night: downtime when TiKV was killed, 15.5 s → 2 min 45 s since 2026-11-01',
+  );
+});
+
+test('panics that rise in soaks of one seed are named, although other figures are decided', async () => {
+  for (const [nth, panicked] of [0, 0, 24, 24].entries()) {
+    const day = nth + 1;
+    const breaches = { ...countBreaches([], []), total: 29, panicked };
+    const seeds = measuredSeeds(100 * day, 1).map((seed) => {
+      return { ...seed, counters: { ...seed.counters, memory: { breaches } } };
+    });
+    saveNight(out, day, measuredSeeds(1000 * day, 20), { case: 'all' });
+    saveNight(out, day, seeds);
+    if (panicked === 0) continue;
+    expect(await lastLine()).toBe(
+      'trend: cannot tell for 10 figures, such as quota breaches that panicked, 0 % → 82.8 % ' +
+        `in ledger-${day}; 7 are not clearly worse`,
+    );
+  }
+});
+
+test('soaks with different fault plans have different set-ups, and no common trend', async () => {
+  const plans = {
+    a: '{ at: 1s, until: 2s, fault: pause, target: tikv-0 }',
+    b: '{ at: 1s, until: 3s, fault: kill, target: pd-leader }',
+  };
+  for (const [name, fault] of Object.entries(plans)) {
+    writeFileSync(join(home, 'plan.yaml'), `faults:\n  - ${fault}\n`);
+    const flags = ['--run-time=4s', '--seeds=1', '--jobs=1', `--folder=store/soak/${name}`];
+    await wavetankIn(home, 'soak', 'bank', '--plan=plan.yaml', ...flags);
+    expect(await lastLine()).toContain('trend: cannot tell: no earlier night');
+  }
+  expect((await wavetankIn(home, 'report', 'a', 'b', '--no-open')).stdout).toMatch(
+    /set-up +fault plan: pause tikv-0 \(digest \w+\) → kill pd-leader/,
   );
 });
 

@@ -2,18 +2,17 @@
 import { basename } from 'node:path';
 import { groupBy } from '../../base/group-by.ts';
 import { ifPossible } from '../../base/if-possible.ts';
-import { type ComparedResult, compareResults } from '../../reports/comparison/compare.ts';
-import { typicalFigures } from '../../reports/comparison/compare-figures.ts';
+import type { ComparedResult } from '../../reports/comparison/compare.ts';
+import { typicalFigures } from '../../reports/comparison/typical-value.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
 import type { NightlyTrend, TrendNight } from '../../reports/model/store-index.ts';
 import { comparedSoak, loadKeyOf } from './compared-soak.ts';
+import { NIGHTS_COMPARED, standingOf } from './night-standing.ts';
 import { readFigures } from './soak-figures.ts';
 import { SoakFolder } from './soak-folder.ts';
 import { readSummary } from './soak-history.ts';
 
 const NIGHTS_SHOWN = 30;
-/** A lucky night must not make the next one look bad. */
-const NIGHTS_COMPARED = 3;
 /** The most frequent figures, beside those that were worse on some night. */
 const FIGURES_SHOWN = 12;
 
@@ -27,7 +26,7 @@ interface Night {
 /**
  * One trend for each load that was soaked more than once, the latest first.
  *
- * @param linkOf is given the comparison of a worse night with the night before
+ * @param linkOf is given the comparison that shows why a night is worse
  */
 export function readTrends(
   out: string,
@@ -61,14 +60,12 @@ function trendOf(
   const nights = shown.map((night): TrendNight => {
     const { path, record } = night.folder;
     const { commit } = record.versions;
-    const at = all.indexOf(night);
-    const before = all.slice(Math.max(0, at - NIGHTS_COMPARED), at);
     return {
       name: basename(path),
       startedAt: record.startedAt,
       version: night.version,
       ...(commit !== undefined && { commit }),
-      ...standingOf(night, before.reverse(), linkOf),
+      ...judged(night, all, linkOf),
     };
   });
   const worse = new Set(nights.flatMap((night) => night.worse?.figures ?? []).map(nameOf));
@@ -83,26 +80,27 @@ function trendOf(
   return { title: shown.at(-1)?.title ?? '', nights, figures };
 }
 
-/** A figure is clearly worse if it is worse than on each of the nights before. */
-function standingOf(
+/**
+ * Only the last night is compared with the oldest, because a regression that stays would otherwise
+ * mark every later night.
+ */
+function judged(
   night: Night,
-  [previous, ...earlier]: readonly Night[],
+  all: readonly Night[],
   linkOf: (comparison: ResultComparison) => string,
-): Pick<TrendNight, 'worse' | 'wasCompared'> {
-  if (previous === undefined) return { wasCompared: false };
-  const comparison = compareResults(previous.result, night.result);
-  let figures = comparison.figures.filter(({ result }) => result === 'worse');
-  for (const { result: other } of earlier) {
-    if (figures.length === 0) break;
-    const unchanged = compareResults(other, night.result).figures.filter(
-      ({ result }) => result === 'no clear difference' || result === 'better',
-    );
-    figures = figures.filter(({ name }) => !unchanged.some((one) => one.name === name));
-  }
-  const undecided: readonly string[] = ['too few samples', 'incomparable'];
+): Pick<TrendNight, 'worse' | 'notWorse' | 'undecided'> {
+  const before = all.slice(0, all.indexOf(night)).map(({ result }) => result);
+  const [previous, ...earlier] = before.reverse();
+  if (previous === undefined) return { notWorse: 0 };
+  const oldest = night === all.at(-1) ? all.slice(-NIGHTS_SHOWN)[0] : undefined;
+  const standing = standingOf(night.result, [previous, ...earlier], oldest?.result);
+  const { step, drift, notWorse, undecided, evidence } = standing;
+  const since = oldest?.folder.record.startedAt ?? '';
+  const figures = [...step, ...drift.map((figure) => ({ ...figure, since }))];
   return {
-    wasCompared: comparison.figures.some(({ result }) => !undecided.includes(result)),
-    ...(figures.length > 0 && { worse: { figures, link: linkOf(comparison) } }),
+    notWorse,
+    ...(oldest && { undecided }),
+    ...(figures.length > 0 && { worse: { figures, link: linkOf(evidence) } }),
   };
 }
 

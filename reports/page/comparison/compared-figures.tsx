@@ -3,6 +3,7 @@ import { count } from '../../../base/counted.ts';
 import {
   describeChange,
   describeOthers,
+  describeResult,
   formatFigure,
   hasChanged,
 } from '../../comparison/comparison-words.ts';
@@ -47,12 +48,16 @@ const COLUMNS: Columns<ComparedFigure> = [
   ['result', 'tight', resultOf],
   ['A', 'num tight', ({ a, unit }) => formatFigure(a, unit)],
   ['B', 'num tight', ({ b, unit }) => formatFigure(b, unit)],
-  ['samples', 'num tight soft', ({ samples }) => samples.map(count).join(' and ')],
+  [
+    'samples',
+    'num tight soft',
+    ({ samples }) => samples[0] > 0 && samples.map(count).join(' and '),
+  ],
   ['p', 'num tight soft', ({ p }) => p !== undefined && (p < 0.001 ? '< 0.001' : p.toFixed(3))],
 ];
 
 function resultOf(figure: ComparedFigure): JSX.Element {
-  if (!hasChanged(figure)) return <span class="soft">{figure.result}</span>;
+  if (!hasChanged(figure)) return <span class="soft">{describeResult(figure)}</span>;
   return (
     <b class={LOOKS[figure.result]}>
       {describeChange(figure)} {figure.result}

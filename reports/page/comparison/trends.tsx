@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { describeFigure, formatFigure } from '../../comparison/comparison-words.ts';
+import { formatFigure } from '../../comparison/comparison-words.ts';
+import { describeTrend, describeWorseFigure } from '../../comparison/trend-words.ts';
 import type { NightlyTrend, TrendFigure, TrendNight } from '../../model/store-index.ts';
 import { Section } from '../parts/section.tsx';
 
@@ -17,7 +18,9 @@ export function Trends({ trends }: { readonly trends: readonly NightlyTrend[] })
   );
 }
 
-function trendOf({ title, nights, figures }: NightlyTrend): JSX.Element {
+function trendOf(trend: NightlyTrend): JSX.Element {
+  const { title, nights, figures } = trend;
+  const last = nights.at(-1);
   const marked = nights
     .flatMap((night) => (night.worse ? { night, ...night.worse } : []))
     .reverse();
@@ -29,10 +32,11 @@ function trendOf({ title, nights, figures }: NightlyTrend): JSX.Element {
       <p class="soft">
         from {describeNight(nights[0])} to {describeNight(nights.at(-1))}
       </p>
+      {last && !last.worse && <p>The last night: {describeTrend([trend], [last.name])}.</p>}
       {marked.map(({ night, link, figures: worse }) => (
         <p class="worse-night">
           <b class="invalid">▲ worse</b> on <a href={link}>{describeNight(night)}</a>:{' '}
-          {worse.map(describeFigure).join('; ')}
+          {worse.map(describeWorseFigure).join('; ')}
         </p>
       ))}
       <div class="small-charts">{figures.map((figure) => chartOf(figure, nights))}</div>

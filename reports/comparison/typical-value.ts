@@ -1,0 +1,41 @@
+/** The value of a figure over several runs. */
+import { sum } from 'simple-statistics';
+import { groupBy } from '../../base/group-by.ts';
+import type { Figure } from '../../checker/figures.ts';
+import { type SampledRun, valueOfFigure } from './sampled-run.ts';
+
+interface Weighted {
+  readonly value: number;
+  readonly weight: number;
+}
+
+/** @param figures the same figure of at least one run */
+export function typicalOf(figures: readonly Figure[]): number {
+  const values = figures.map((figure) => ({ value: valueOfFigure(figure), weight: 1 }));
+  return average(figures[0] as Figure, values);
+}
+
+/** Each figure of some runs, the most frequent first. */
+export function typicalFigures(
+  runs: readonly SampledRun[],
+): (Pick<Figure, 'name' | 'unit'> & { readonly value: number })[] {
+  const figures = runs.flatMap((run) => run.figures);
+  return [...groupBy(figures, ({ name }) => name).values()]
+    .sort((x, y) => y.length - x.length)
+    .map((same) => ({ name: same[0].name, unit: same[0].unit, value: typicalOf(same) }));
+}
+
+/**
+ * Rates and sizes of seeds differ by orders of magnitude, so their mean is the geometric one. Zeros
+ * have no logarithm, so they reduce the mean of the others by their share.
+ */
+export function average({ statistic }: Figure, parts: readonly Weighted[]): number {
+  const [only] = parts;
+  if (only && parts.length === 1) return only.value;
+  const weightOf = (some: readonly Weighted[]): number => sum(some.map(({ weight }) => weight));
+  const meanOf = (of: (value: number) => number, some: readonly Weighted[]): number =>
+    sum(some.map(({ value, weight }) => weight * of(value))) / weightOf(some);
+  const positive = parts.filter(({ value }) => value > 0);
+  if (statistic === 'mean' || positive.length === 0) return meanOf((value) => value, parts);
+  return (Math.exp(meanOf(Math.log, positive)) * weightOf(positive)) / weightOf(parts);
+}
