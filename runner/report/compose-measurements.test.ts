@@ -58,3 +58,10 @@ test('real servers give their verifications, and the memory of the largest of a 
     serverMemory: { tikv: [7, 9] },
   });
 });
+
+test('a load that never succeeds has a throughput of zero', () => {
+  const { bucketUs, operations } = sampleRun().series;
+  const stalled = operations.map((one) => ({ ...one, ok: [], p50Us: [] }));
+  const { load } = composeMeasurements(sampleRun({ series: { bucketUs, operations: stalled } }), 0);
+  expect(load).toEqual(new Array(15).fill({ perSecond: 0, latencyUs: undefined }));
+});
