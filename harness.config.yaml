@@ -46,3 +46,6 @@ ledger:
   # verify-from: leader   # or follower, leader-and-follower, stale (any replica, 5 s behind)
 
 # Other cases have other options; see: wavetank run --help-all
+
+# Failures that are shown, but do not fail a run. Append the lines that a failed run prints:
+expected-findings:

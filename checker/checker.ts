@@ -50,7 +50,7 @@ export interface CheckResult extends Partial<ObservedViolation> {
   readonly alsoViolated?: readonly RenderedViolation[];
   /** Why an invalid check would be unknown without its violations. */
   readonly undecided?: string;
-  /** Present if it could not decide because of an expected violation. It is then not exercised. */
+  /** Present if it could not decide because of an expected violation. It is then unknown. */
   readonly isCutShort?: true;
   /** Its violations that the configuration expects, which do not count for its verdict. */
   readonly expected?: readonly ExpectedViolation[];

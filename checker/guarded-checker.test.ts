@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { acceptExpected, excuseUndecided } from '../runner/phases/expected-violations.ts';
+import { acceptExpected, markCutShort } from '../runner/phases/expected-violations.ts';
 import { checkRule } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
@@ -54,5 +54,5 @@ test('an expected violation does not excuse an exception', () => {
     acceptExpected(one, ['ledger.total-zero']),
   );
   const unknown = { verdict: 'unknown', cause: FAILURE };
-  expect(excuseUndecided(checks, 'ledger.total-zero')).toMatchObject([unknown, unknown]);
+  expect(markCutShort(checks)).toMatchObject([unknown, unknown]);
 });

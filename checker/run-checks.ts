@@ -27,8 +27,8 @@ export const COMPLETE_CHECK: Check<Completion> = defineCheck(
 );
 
 interface Assertions {
-  /** The violation that ended the run, if one did. */
-  readonly violation: ObservedViolation | undefined;
+  /** Those after which the run went on, and the one that ended it. */
+  readonly violations: readonly ObservedViolation[];
   readonly events: number;
   /** The counts of the invariants. */
   readonly collector: Collector;
@@ -37,11 +37,11 @@ interface Assertions {
 /** Reports the assertions of `cluster/checks/events/`. */
 export const INVARIANT_CHECK = defineCheck(
   'cluster.invariants',
-  (collector, { violation, events, collector: ofCluster }: Assertions) => {
+  (collector, { violations, events, collector: ofCluster }: Assertions) => {
     collector.failure = ofCluster.failureOf('cluster.invariants');
     collector.addCounts(ofCluster, partsOf('cluster.invariants'));
-    if (violation !== undefined)
-      collector.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);
+    for (const violation of violations)
+      collector.report(violation.rule, violation.atUs ?? NO_TIME, violation);
     return events;
   },
 );

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
@@ -8,6 +8,7 @@ import { renderHtml } from '../reports/html.ts';
 import { renderText } from '../reports/text/text.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { adviceOf } from '../runner/soak/expected-findings.ts';
+import { adviceIn } from '../testing/accepted-entries.ts';
 import { reportInMemory } from '../testing/failure-in-memory.ts';
 import { PROGRAM } from '../testing/program.ts';
 import { SAMPLE_RESULTS } from '../testing/samples/sample-soak.ts';
@@ -69,15 +70,33 @@ test.each([
   },
 );
 
-test('an expected invariant leaves a valid run that says what is undecided', async () => {
-  const command = 'run ledger --preset=hot --run-time=4s --seed=1 --bug=txn.staleForUpdateTs';
-  configure((await wavetank(command)).lines);
-  const { exitCode, text } = await wavetank(command);
-  expect(exitCode).toBe(0);
-  expect(text).toContain('An expected violation of an invariant ended the run early.');
-  expect(text).toMatch(/^undecided +\d+ checks, because of an expected violation/m);
-  expect(text).toMatch(/^money +\? not decided/m);
+test('a soak goes on after an expected invariant, and finds the loss behind it', async () => {
+  const { exitCode, text } = await wavetank(
+    'soak ledger --run-time=1m --seeds=1 --no-shrink --bug=tso.windowTooLong,sql.insertLost',
+    '--expected-findings=tso.window',
+  );
+  expect(exitCode).toBe(1);
+  expect(text).toMatch(/^✗ invalid: lost data/m);
+  expect(text).toMatch(/^expected +tso\.window/m);
 });
+
+test.each(['run ledger --seed=1', 'soak ledger --seeds=1 --no-shrink'])(
+  'the advice of %s can be appended to the file of init, night after night',
+  async (command) => {
+    await execa(process.execPath, [PROGRAM, 'init'], { cwd });
+    const night = (bugs: string) =>
+      wavetank(`${command} --preset=hot --run-time=1s --concurrency=2 --bug=${bugs}`);
+    for (const bugs of ['tso.windowTooLong', 'tso.windowTooLong,txn.ttlIgnoresAge']) {
+      const failed = await night(bugs);
+      expect(failed.exitCode).toBe(1);
+      await expectOnPage(failed.page, adviceIn(failed.text).trim());
+      appendFileSync(join(cwd, 'harness.config.yaml'), adviceIn(failed.text));
+      const { exitCode, text } = await night(bugs);
+      expect(exitCode).toBe(0);
+      expect(text).toMatch(/^money +✓ conserved in \d+ transfers/m);
+    }
+  },
+);
 
 test('one defect of memory control is one cause, and each signature needs its line', async () => {
   const command =

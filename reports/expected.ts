@@ -10,12 +10,12 @@ export const WAVETANK_DEFECT =
 /** It must not seem that the entries would also accept what is never offered, such as lost data. */
 export function howToAccept({ unexpected = [], acceptable = [] }: FailureAdvice): string {
   const what = acceptable.length < unexpected.length ? 'the lesser failures' : 'it';
-  return `To accept ${what}, add to expected-findings in the configuration`;
+  return `To accept ${what}, append these lines to the configuration`;
 }
 
-/** Items of a YAML list. They must not be wrapped. */
+/** A YAML key with its list. The lines must be neither wrapped nor indented. */
 export function entryLines(entries: readonly string[]): string[] {
-  return entries.map((entry) => `  - ${oneLine(JSON.stringify(entry))}`);
+  return ['expected-findings:', ...entries.map((entry) => `  - ${oneLine(JSON.stringify(entry))}`)];
 }
 
 export function acceptLines(advice: FailureAdvice): string[] {

@@ -69,7 +69,9 @@ function undecidedRows(checks: Reported['checks']): ResultRow[] {
   const exceptions = [...groupBy(failed, (check) => exceptionOf(check) ?? '')].map(
     ([text, same]) => `${namesOf(same)}: ${text}`,
   );
-  const others = checks.filter((check) => check.verdict === 'unknown' && !failed.includes(check));
+  const others = checks.filter(
+    (check) => check.verdict === 'unknown' && !check.isCutShort && !failed.includes(check),
+  );
   const { length: cutShort } = checks.filter(({ isCutShort }) => isCutShort);
   const open = hasEndedAtViolation(checks)
     ? `${counted(others.length, 'check')}, because the violation ended the run`

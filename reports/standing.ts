@@ -45,7 +45,7 @@ function hasPassedUntilItsEnd({ summary, checks }: ReportWithChecks): boolean {
   return checks.every(({ name, verdict }) => verdict === 'valid' || name === COMPLETE);
 }
 
-/** A violated invariant always ends its run. */
+/** A violated invariant ends its run, unless it is expected. */
 export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
   return checks.some(({ name, verdict }) => name === 'cluster.invariants' && verdict === 'invalid');
 }
@@ -54,10 +54,9 @@ export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
 export function earlyEndOf({ summary, running, checks }: ReportWithChecks): string {
   const complete = checks.find(({ name }) => name === COMPLETE);
   if (complete === undefined || running !== undefined || hasEndedAtViolation(checks)) return '';
-  if (checks.some(({ name, expected }) => name === 'cluster.invariants' && expected)) {
-    const ended = complete.isCutShort ? 'run' : 'final audit';
-    return `An expected violation of an invariant ended the ${ended} early.`;
-  }
+  // Before 0.9.0 such a run was valid, so it has no cause.
+  if (complete.isCutShort && complete.verdict === 'valid')
+    return 'An expected violation of an invariant ended the run early.';
   const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;
   return !why || why === summary.cause ? '' : `${asSentence(why)}.`;
 }

@@ -28,6 +28,8 @@ export interface RuleDeclaration {
   readonly check?: string;
   /** Any other violated check gives the headline: its replay is more likely to find the cause. */
   readonly ranksLast?: true;
+  /** A run cannot do all its work after a violation, so it is never offered for acceptance. */
+  readonly cutsRunShort?: true;
 }
 
 type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check' | 'harm'>;

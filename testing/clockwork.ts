@@ -81,6 +81,8 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
 
   readonly truth = { ...NOTHING_KNOWN };
 
+  tolerate(): void {}
+
   auditIfDue(): void {}
 
   finalAudit(): void {}

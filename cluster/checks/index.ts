@@ -6,7 +6,7 @@
  * find the defect without the coincidence. They differ in when they look.
  *
  * - `events/`: *invariants*. Stores and PD report each step to an observer, and never read from it.
- *   A violation ends the run at that event.
+ *   A violation ends the run at that event, unless `expected-findings` accepts it.
  * - `responses/`: invariants on each *response* of a store, of PD and of a transaction client: was
  *   the node entitled to answer, and does the answer agree with the state at that moment? The
  *   costly ones check a sample (`sampler.ts`).

@@ -114,9 +114,9 @@ export function localConfig(template: string): string {
     [', in virtual time', ''],
     [
       /^target: sim .*/m,
-      'target: local           # real PD, TiKV and TiDB; sim: the simulated cluster\n' +
-        `expected-findings: [${KNOWN_DEFECTS}]  # these are shown, but do not fail a run`,
+      'target: local           # real PD, TiKV and TiDB; sim: the simulated cluster',
     ],
+    [/^expected-findings:$/m, `$&\n  - ${KNOWN_DEFECTS}`],
     [
       /^ {2}tidb-version: .*/m,
       `  # tidb-version: ${TIDB_VERSION}  # default: those on the PATH, or else TiUP's newest`,

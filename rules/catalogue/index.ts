@@ -29,7 +29,7 @@ import { TIMESTAMP_RULES } from './timestamps.ts';
 import { TRANSACTION_INVARIANTS } from './transactions.ts';
 import { PROGRESS_RULES, WORKLOAD_RULES } from './workloads.ts';
 
-/** A violation of one of these ends the run. */
+/** A violation of one of these ends the run, unless it is expected. */
 export const INVARIANTS = {
   ...RAFT_INVARIANTS,
   ...REGION_INVARIANTS,
@@ -108,6 +108,10 @@ export function checkOf(id: RuleId): string {
 
 export function ranksLast(id: string): boolean {
   return isRuleId(id) && RULES[mainRuleOf(id) as RuleId]?.ranksLast === true;
+}
+
+export function cutsRunShort(id: string): boolean {
+  return isRuleId(id) && RULES[id].cutsRunShort === true;
 }
 
 const PARTS = new Map<string, RuleId[]>();

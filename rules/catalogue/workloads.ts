@@ -8,6 +8,7 @@ export const PROGRESS_RULES = declareRules(
       text: 'every client succeeds again soon after the last fault is healed',
       unit: 'client',
       subject: 'progress after the faults',
+      cutsRunShort: true,
     },
     'progress.each-operation': {
       text: 'each operation of a user-defined case succeeds at least once',

@@ -14,6 +14,7 @@ import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
 import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
+import { matcherOf } from './expected-violations.ts';
 import { OperationsInFlight } from './in-flight.ts';
 import type { PhasesControl, PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveChecks } from './live-checks.ts';
@@ -43,6 +44,12 @@ export interface PhaseEnding {
   readonly why: string | undefined;
   readonly crashed: boolean;
   readonly interrupted?: boolean;
+}
+
+function stopOf(violation: ObservedViolation, { expectedFindings }: PhasesInput): string {
+  return matcherOf(expectedFindings)(violation)
+    ? `stopped by an expected violation of ${violation.rule}`
+    : 'stopped by an invariant violation';
 }
 
 const FINISHED: PhaseEnding = { why: undefined, crashed: false };
@@ -163,7 +170,7 @@ export class ActiveRun {
     while (box.ending === undefined) {
       await this.advance();
       if (this.violation !== undefined)
-        box.ending = this.aborted('stopped by an invariant violation', name);
+        box.ending = this.aborted(stopOf(this.violation, this.input), name);
       if (this.checkerFailure !== undefined)
         box.ending = this.aborted(`${this.checkerFailure}; stopped`, name);
       this.drainLogs();
@@ -197,7 +204,7 @@ export class ActiveRun {
   }
 
   /**
-   * Advances time by one step. An invariant violation is recorded as the result and ends the run.
+   * Advances time by one step. An invariant violation that the cluster throws ends the run.
    */
   private async advance(): Promise<void> {
     const { cluster, target } = this.input;

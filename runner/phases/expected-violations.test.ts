@@ -5,7 +5,7 @@ import { symptom } from '../../checker/evidence-parts.ts';
 import { WorkloadChecker } from '../../checker/workload-checker.ts';
 import { entryOf, isEntry } from '../store/signatures/entry.ts';
 import { identify } from '../store/signatures/signature.ts';
-import { acceptExpected, excuseUndecided } from './expected-violations.ts';
+import { acceptExpected, markCutShort } from './expected-violations.ts';
 
 function errors(
   variants: readonly string[],
@@ -41,7 +41,8 @@ test('an expected violation does not hide that its checker failed', () => {
     errors(['9005'], () => expect.unreachable()),
     LIST,
   );
-  expect(excuseUndecided([accepted], accepted.name)[0]?.verdict).toBe('unknown');
+  expect(accepted.verdict).toBe('unknown');
+  expect(markCutShort([accepted])).toEqual([accepted]);
 });
 
 test('an expected anomaly does not hide a lesser one', () => {

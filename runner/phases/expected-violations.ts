@@ -3,6 +3,7 @@
  * violation of the same check decides its verdict. The findings of the quota contract have more
  * general signatures too, which `checker/contract/finding-groups.ts` matches.
  */
+import { cached } from '../../base/cached.ts';
 import { harmOf } from '../../checker/catalogue.ts';
 import { CHECKER_FAILED } from '../../checker/check.ts';
 import {
@@ -11,6 +12,9 @@ import {
   type RenderedViolation,
   violationsOf,
 } from '../../checker/checker.ts';
+import { checkOf } from '../../rules/catalogue/index.ts';
+import { keyOf } from '../../rules/identity.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 import { entryOf, isListed } from '../store/signatures/entry.ts';
 import { identify } from '../store/signatures/signature.ts';
 
@@ -46,24 +50,29 @@ export function withExpected(check: CheckResult, added: readonly ExpectedViolati
   return expected.length === 0 ? check : { ...check, expected };
 }
 
+/** Tells whether the list accepts a violation. A defect can cause one at every event. */
+export function matcherOf(list: readonly string[] = []): (violation: ObservedViolation) => boolean {
+  const known = new Map<string, boolean>();
+  return (violation) =>
+    cached(known, keyOf(violation), () => {
+      const name = checkOf(violation.rule);
+      return isListed(entryOf(identify({ name, cause: '', ...violation })), list);
+    });
+}
+
 /**
- * Some violations prevent the final reads. If one is expected, the checks that it leaves undecided
- * do not fail the run. They have not passed either, so they count as not exercised.
- *
- * @param obstacle the check of such violations
+ * Marks the checks that an expected violation has kept from deciding. They stay unknown, because
+ * accepting a violation does not do the work that it has prevented.
  */
-export function excuseUndecided(checks: readonly CheckResult[], obstacle: string): CheckResult[] {
-  const isExcused = checks.some(({ name, expected }) => name === obstacle && expected);
+export function markCutShort(checks: readonly CheckResult[]): CheckResult[] {
   return checks.map((check) =>
-    isExcused && check.verdict === 'unknown' && !check.cause.startsWith(CHECKER_FAILED)
-      ? {
-          ...check,
-          verdict: 'valid',
-          cause: '',
-          examined: check.expected ? check.examined : 0,
-          note: check.cause,
-          isCutShort: true,
-        }
+    check.verdict === 'unknown' && !check.cause.startsWith(CHECKER_FAILED)
+      ? { ...check, isCutShort: true }
       : check,
   );
+}
+
+/** Whether a check has had an expected violation. */
+export function hasExpected(checks: readonly CheckResult[], check: string): boolean {
+  return checks.some(({ name, expected }) => name === check && expected !== undefined);
 }

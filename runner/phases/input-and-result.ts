@@ -79,6 +79,8 @@ export interface PhasesInput {
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
   readonly expectsKnownPanic?: boolean;
   readonly expectedFindings?: readonly string[] | undefined;
+  /** An expected violation of an invariant ends the run too, as it did before 0.9.0. */
+  readonly stopsAtExpected?: boolean;
 }
 
 /** How the caller of `runPhases` ends a run. */

@@ -14,7 +14,7 @@ import {
   countByOutcome,
   type QuotaBreach,
 } from '../../checker/quota/breaches.ts';
-import { HEALED_CHECK, INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import { HEALED_CHECK } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
@@ -23,7 +23,7 @@ import type { ObservedViolation } from '../../rules/violation.ts';
 import { entryOf, isListed } from '../store/signatures/entry.ts';
 import { identify } from '../store/signatures/signature.ts';
 import { shortfallOf } from './early-end.ts';
-import { acceptExpected, excuseUndecided, withExpected } from './expected-violations.ts';
+import { acceptExpected, hasExpected, markCutShort, withExpected } from './expected-violations.ts';
 import type { PhasesInput, PhasesResult } from './input-and-result.ts';
 import type { RecoveryWatch } from './recovery-watch.ts';
 
@@ -122,13 +122,12 @@ export abstract class RunChecker {
     if (expectedFindings.length === 0) return [...results];
     const findings = this.contract?.findings() ?? [];
     const list = withKnownResponses(expectedFindings, this.input.version);
-    const accepted = results.map((result) => {
+    return results.map((result) => {
       const own = findings
         .filter(({ rule, isExpected }) => isExpected && checkOf(rule) === result.name)
         .map(({ signature, observed }) => ({ signature, cause: observed }));
       return withExpected(acceptExpected(result, list), own);
     });
-    return excuseUndecided(accepted, INVARIANT_CHECK.name);
   }
 
   /** The entries that `expected-findings` lacks to accept every violation of these results. */
@@ -182,8 +181,9 @@ export abstract class RunChecker {
   }
 
   protected concludeHistory(): CheckResult[] {
+    const checks = this.accept(this.history.conclude(this.cut));
     return [
-      ...excuseUndecided(this.accept(this.history.conclude(this.cut)), PROGRESS_CHECK.name),
+      ...(hasExpected(checks, PROGRESS_CHECK.name) ? markCutShort(checks) : checks),
       ...(this.timestamps?.conclude() ?? []),
     ];
   }

@@ -28,14 +28,16 @@ export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
  * Parses and validates YAML. Throws a `UsageError` with one line for each problem.
  *
  * @param suggest says what to write instead of an unknown key
+ * @param normalize may change the document before it is validated
  */
 export function readCheckedYaml<T>(
   file: string,
   text: string,
   schema: z.ZodType<T>,
   suggest: SuggestKey = () => undefined,
+  normalize?: (document: Document) => void,
 ): CheckedYaml<T> {
-  const { document, at } = parseYaml(file, text);
+  const { document, at } = parseYaml(file, text, normalize);
   const locate = (path: Path, message: string): string =>
     at(offsetOf(document, path), path.length === 0 ? message : `${dotted(path)}: ${message}`);
   const result = schema.safeParse(document.toJS({ maxAliasCount: -1 }) ?? {});

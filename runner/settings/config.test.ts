@@ -181,3 +181,23 @@ test.each([
   const { settings } = parseConfig(FILE, `transactions:\n  txn-styles: ${text}`);
   expect(resolveOptions('bank', settings, () => '1').caseOverrides).toEqual({ txnStyles });
 });
+
+test.each([
+  ['expected-findings:\n', undefined],
+  ['expected-findings:\nexpected-findings:\n  - pd.ids\n', ['pd.ids']],
+  [
+    'expected-findings: [pd.ids]\nseed: 1\nexpected-findings:\n  - "pd.ids"\n  - tso.window\n',
+    ['pd.ids', 'tso.window'],
+  ],
+  [
+    'expected-findings: pd.ids,raft.lease\r\nexpected-findings:\r\n  - errors.explained: 9005',
+    ['pd.ids', 'raft.lease', 'errors.explained: 9005'],
+  ],
+])('the lists of expected findings in %j add up', (text, entries) => {
+  expect(parseConfig(FILE, text).settings.expectedFindings).toEqual(entries);
+});
+
+test('a wrong entry in a second list of expected findings is located', () => {
+  const [problem] = complaints('expected-findings: [pd.ids]\nexpected-findings:\n  - pd.idz');
+  expect(problem).toContain(`${FILE}:3:5 `);
+});

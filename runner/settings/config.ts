@@ -6,6 +6,7 @@ import { ALL_NEMESES } from '../../nemesis/index.ts';
 import { isCodeFile } from './case-name.ts';
 import { refuseChaosMesh } from './chaos-mesh-file.ts';
 import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
+import { mergeLists } from './merge-lists.ts';
 import { NONE } from './options.ts';
 import { someText } from './scalar.ts';
 import { defectName, timeProblemOf } from './seeded-defects.ts';
@@ -63,10 +64,16 @@ function asSignature(given: unknown): unknown {
   return pair && !another && typeof pair[1] !== 'object' ? pair.join(': ') : given;
 }
 
+/** A failed run prints `expected-findings` with its key, which users append night after night. */
+function readConfigYaml(file: string, text: string): CheckedYaml<FileValue> {
+  const [key] = SETTINGS.expectedFindings.key;
+  return readCheckedYaml(file, text, SCHEMA, suggestKey, (document) => mergeLists(document, key));
+}
+
 /** Throws a `UsageError` with one line `file:line:column path: …` for each problem. */
 export function parseConfig(file: string, text: string): FileSettings {
   refuseChaosMesh(file, text);
-  const read: CheckedYaml<FileValue> = readCheckedYaml(file, text, SCHEMA, suggestKey);
+  const read = readConfigYaml(file, text);
   checkNames(read);
   const { value } = read;
   const settings = settingsFrom(({ key: [first, second] }) =>
@@ -84,7 +91,7 @@ export function atSetting(
   message: string,
 ): string | undefined {
   if (parseConfig(file, text).settings[name] === undefined) return undefined;
-  return readCheckedYaml(file, text, SCHEMA).locate(SETTINGS[name].key, message);
+  return readConfigYaml(file, text).locate(SETTINGS[name].key, message);
 }
 
 /** The flags of `run` and `soak` that concern one call, and so have no key. */

@@ -27,8 +27,16 @@ export interface ParsedYaml {
   at(offset: number, message: string): string;
 }
 
-/** Throws a `UsageError` with one line for each syntax error. */
-export function parseYaml(file: string, saved: string): ParsedYaml {
+/**
+ * Throws a `UsageError` with one line for each syntax error.
+ *
+ * @param normalize may change the document before its keys are checked
+ */
+export function parseYaml(
+  file: string,
+  saved: string,
+  normalize?: (document: Document) => void,
+): ParsedYaml {
   const text = insideFence(file, saved);
   const lines = new LineCounter();
   const at = (offset: number, message: string): string => {
@@ -39,6 +47,7 @@ export function parseYaml(file: string, saved: string): ParsedYaml {
   const composer = new Composer({ intAsBigInt: true, uniqueKeys: false });
   const [first, second] = composer.compose(tokensOf(text, lines, at), true, text.length);
   const document = first as Document;
+  normalize?.(document);
   const problems: YamlProblem[] =
     second === undefined
       ? problemsOf(document, text, lines)

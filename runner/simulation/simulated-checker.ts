@@ -22,10 +22,11 @@ import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/c
 import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
-import type { Collector } from '../../rules/collector.ts';
+import { cutsRunShort, isInvariant } from '../../rules/catalogue/index.ts';
 import { CheckGuard } from '../../rules/guard.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
 import { withCircumstance } from '../phases/circumstance.ts';
+import { markCutShort, matcherOf } from '../phases/expected-violations.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
 import { composeScene } from './compose-scene.ts';
@@ -40,7 +41,10 @@ export class SimulatedChecker extends RunChecker {
   private readonly outcomes: AcknowledgedOutcomes;
   private readonly rows: RowsRead;
   private readonly quota: QuotaChecker;
+  private readonly isExpected: (violation: ObservedViolation) => boolean;
   private polledEvents = 0;
+  /** Whether an expected violation has ended the run before its final reads. */
+  private isCutShort = false;
 
   constructor(
     input: PhasesInput,
@@ -55,6 +59,8 @@ export class SimulatedChecker extends RunChecker {
     this.quota = new QuotaChecker({ version, expectsKnownPanic });
     cluster.memory().copyEventsTo(this.quota.pending);
     this.contract = input.server && new RunContract(input);
+    this.isExpected = matcherOf(input.expectedFindings);
+    if (!input.stopsAtExpected) cluster.tolerate(this.isExpected);
   }
 
   override observe(op: Op): void {
@@ -134,9 +140,10 @@ export class SimulatedChecker extends RunChecker {
   conclude(end: PhasesEnd): CheckResult[] {
     this.judgeRecords();
     this.contract?.conclude();
+    this.isCutShort = end.violation !== undefined && this.isExpected(end.violation);
     return [
       runCheck(COMPLETE_CHECK, end),
-      checkInvariants(end, this.cluster.collector),
+      this.checkInvariants(end),
       ...this.commonChecks(end),
       ...this.clientChecks(),
       ...this.quotaChecks(),
@@ -157,8 +164,8 @@ export class SimulatedChecker extends RunChecker {
   private withFinalAudit(result: PhasesResult): PhasesResult {
     const { cluster } = this;
     const soFar = this.accept([...result.checks, ...this.audits()]);
-    const hasStopped = soFar.some(({ isCutShort }) => isCutShort);
-    if (!this.isAudited || hasStopped || !areValid(soFar)) return { ...result, checks: soFar };
+    if (this.isCutShort) return { ...result, checks: markCutShort(soFar) };
+    if (!this.isAudited || !areValid(soFar)) return { ...result, checks: soFar };
     let violation: ObservedViolation | undefined;
     const healing = new HealingJudge();
     const guard = new CheckGuard();
@@ -171,9 +178,14 @@ export class SimulatedChecker extends RunChecker {
     const audits = [...this.audits(), healing.result()];
     // An audit of the state that throws also ends the wait for PD.
     const failure = guard.failure ?? this.audits().map(failureIn).find(Boolean);
-    const invariants = checkInvariants({ ...result, violation }, cluster.collector);
+    const changed = [this.checkInvariants({ ...result, violation })];
+    if (violation !== undefined && this.isExpected(violation)) {
+      const abortReason = `an expected violation of ${violation.rule} ended the final audit`;
+      const phases = result.phases.length;
+      changed.push(...markCutShort([runCheck(COMPLETE_CHECK, { phases, abortReason })]));
+    }
     const checks = this.accept([
-      ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
+      ...result.checks.map((check) => changed.find(({ name }) => name === check.name) ?? check),
       ...audits.map((check) => withFailure(check, failure)),
     ]);
     if (areValid(checks)) return { ...result, checks };
@@ -182,6 +194,21 @@ export class SimulatedChecker extends RunChecker {
       one.name === 'liveness' ? { ...one, untilUs } : one,
     );
     return { ...result, checks, phases, simulatedUs: untilUs };
+  }
+
+  private checkInvariants(end: Pick<PhasesEnd, 'violation' | 'faults' | 'events'>): CheckResult {
+    const { violation: last, faults, events } = end;
+    const { collector } = this.cluster;
+    const tolerated = collector.violations.filter(
+      (one) => isInvariant(one.rule) && !cutsRunShort(one.rule) && this.isExpected(one),
+    );
+    const violations = [...(this.input.stopsAtExpected ? [] : tolerated), last ?? []]
+      .flat()
+      .map((one) => ({
+        ...one,
+        message: withCircumstance(one.message, faults, one.atUs ?? 0, one.evidence),
+      }));
+    return runCheck(INVARIANT_CHECK, { violations, events, collector });
   }
 
   private audits(): CheckResult[] {
@@ -212,17 +239,6 @@ function worseOf(a: CheckResult, b: CheckResult): CheckResult {
   if (worse.verdict !== 'invalid' || other.verdict === 'valid') return worse;
   if (other.verdict === 'unknown') return { undecided: other.cause, ...worse };
   return { ...worse, alsoViolated: [...(worse.alsoViolated ?? []), ...violationsOf(other)] };
-}
-
-function checkInvariants(
-  { violation, faults, events }: Pick<PhasesEnd, 'violation' | 'faults' | 'events'>,
-  collector: Collector,
-): CheckResult {
-  const explained = violation && {
-    ...violation,
-    message: withCircumstance(violation.message, faults, violation.atUs ?? 0, violation.evidence),
-  };
-  return runCheck(INVARIANT_CHECK, { violation: explained, events, collector });
 }
 
 function areValid(checks: readonly CheckResult[]): boolean {

@@ -1,7 +1,11 @@
-/** Lost or corrupt data is never offered for `expected-findings`. A user can still list it. */
+/**
+ * Lost or corrupt data is never offered for `expected-findings`, and neither is a violation that
+ * keeps a run from finishing. A user can still list both.
+ */
 import { harmOf } from '../../checker/catalogue.ts';
 import { groupFailures } from '../../reports/failures/group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
+import { cutsRunShort } from '../../rules/catalogue/index.ts';
 import { harmsData } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { entryOf, identityInEntry, isListed } from './signatures/entry.ts';
@@ -11,7 +15,7 @@ function acceptsDataHarm(entry: string): boolean {
   return harmsData(harmOf(identityInEntry(entry)));
 }
 
-/** The cause of such damage is not offered either: it could end a run before the damage. */
+/** The cause of such damage is not offered either. */
 export function acceptableOf(
   unexpected: readonly string[] = [],
   violations: readonly Violation[],
@@ -21,7 +25,10 @@ export function acceptableOf(
     .filter((own) => own.some(({ harm }) => harmsData(harm)))
     .flatMap((own) => own.map(entryOf));
   const acceptable = unexpected.filter(
-    (entry) => !acceptsDataHarm(entry) && !withheld.some((one) => isListed(one, [entry])),
+    (entry) =>
+      !acceptsDataHarm(entry) &&
+      !cutsRunShort(identityInEntry(entry).rule) &&
+      !withheld.some((one) => isListed(one, [entry])),
   );
   return acceptable.length === 0 ? {} : { acceptable };
 }

@@ -8,7 +8,8 @@ import type { Facts } from '../facts.ts';
 
 /** The means of an invariant: it counts its cases, and ends the run if one fails. */
 export interface Assertions extends Pick<Collector, 'examined' | 'skipped'> {
-  fail(rule: InvariantId, message: Message, facts: Facts): never;
+  /** Returns only if the violation is tolerated. The caller must then still record the event. */
+  fail(rule: InvariantId, message: Message, facts: Facts): void;
   /** Takes an exception of the invariants' own code. They then lack an event, so the run ends. */
   abort(error: unknown): never;
 }

@@ -52,7 +52,7 @@ export class CollectionRules {
     if (hasDropped) this.rules.examined['txn.garbage.reads']++;
   }
 
-  private changed({ space }: Tree, old: Needed, kept: Needed, safePoint: number): never {
+  private changed({ space }: Tree, old: Needed, kept: Needed, safePoint: number): void {
     const isRevealed = old.key === undefined || (kept.key !== undefined && kept.key < old.key);
     const { leaf, position, commitTs } = isRevealed ? kept : old;
     const values = space.keyKinds.map((_, at) => leaf?.columns[at]?.get(leaf.order[position] ?? 0));

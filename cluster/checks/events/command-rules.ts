@@ -245,7 +245,7 @@ export class CommandRules {
     });
   }
 
-  private wrongCommit({ key, startTs }: Lock, how: Message | string, expected: string): never {
+  private wrongCommit({ key, startTs }: Lock, how: Message | string, expected: string): void {
     this.rules.fail('txn.decision.commit', say`${txn(startTs)} committed ${keyPart(key)} ${how}`, {
       expected,
       observed: say`committed ${how}`,

@@ -5,7 +5,7 @@ import type { ObservedPeer } from '../../tikv/index.ts';
 import type { Facts } from '../facts.ts';
 import type { Assertions } from './assertions.ts';
 
-type Blame = (peer: ObservedPeer, invariant: InvariantId, what: string, facts: Facts) => never;
+type Blame = (peer: ObservedPeer, invariant: InvariantId, what: string, facts: Facts) => void;
 
 /** Checks elections against the votes that have really left their stores, across restarts. */
 export class ElectionRules {

@@ -38,7 +38,7 @@ function requestedTtlMs(body: WriteRequestBody): number {
   return body.kind === 'txn-heart-beat' ? body.adviseTtlMs : 0;
 }
 
-function unusable(lock: Lock, observed: string, expected: string, rules: Assertions): never {
+function unusable(lock: Lock, observed: string, expected: string, rules: Assertions): void {
   const message = say`${lockPart(lock)} got ${observed} (expected ${expected})`;
   rules.fail('txn.decision.granted-lock', message, {
     expected,

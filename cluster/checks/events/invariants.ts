@@ -1,7 +1,8 @@
+import { cutsRunShort } from '../../../rules/catalogue/index.ts';
 import { Collector } from '../../../rules/collector.ts';
 import { guardMethods } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
-import { violationOf } from '../../../rules/violation.ts';
+import { type ObservedViolation, violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
@@ -92,6 +93,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
   /** Called within the step that ends the run. */
   onViolation: (() => void) | undefined = undefined;
   onChange: ChangeListener = () => {};
+  /** Selects the violations that are only collected. */
+  tolerates: (violation: ObservedViolation) => boolean = () => false;
   /** Shared with the other checks of the cluster. */
   readonly collector = new Collector();
   /** The event budget reports an overflow of the call stack as a livelock. */
@@ -171,7 +174,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
       const stated = violationFrom(message, { nodes, ...place(), ...facts });
       const atUs = this.nowUs();
       collector.report(rule, atUs, () => stated);
-      const error = new InvariantError(violationOf(rule, atUs, stated));
+      const violation = violationOf(rule, atUs, stated);
+      if (!cutsRunShort(rule) && this.tolerates(violation)) return;
+      const error = new InvariantError(violation);
       if (this.violated === undefined) this.onViolation?.();
       this.violated ??= error;
       throw error;
@@ -497,7 +502,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   }
 
   /** A TiDB node found tracked memory or a file of a finished statement. */
-  leaked({ node, connection, sql, beganUs, memory, disk, operators }: MemoryLeak): never {
+  leaked({ node, connection, sql, beganUs, memory, disk, operators }: MemoryLeak): void {
     const left = [held(memory, 'of memory', operators), held(disk, 'on disk', operators)].filter(
       (part) => part !== '',
     );

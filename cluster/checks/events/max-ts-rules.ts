@@ -41,6 +41,7 @@ export function checkCalculatedTs(lock: Lock, bounds: CommitBounds, rules: Asser
       ahead,
       factsOf(lock, `a commit_ts not ahead of ${newestTs}`),
     );
+    return;
   }
   const below = say`${calculated} not above an earlier read, so that read can miss it`;
   const facts = factsOf(lock, `a commit_ts above the read at ${readTs}`);

@@ -97,6 +97,8 @@ export class PdRules implements PdObserver {
         observed: `physical time ${physicalMs(ts)} ms`,
       });
     }
+    // After a tolerated violation, the timestamp can be older than one that was issued before.
+    if (ts <= this.newestTs) return;
     this.newestTs = ts;
     this.issuedUs = this.nowUs();
     const behindMs = this.nowUs() / 1000 - physicalMs(ts);
@@ -214,7 +216,7 @@ export class PdRules implements PdObserver {
     }
   }
 
-  private withoutLease(node: number): never {
+  private withoutLease(node: number): void {
     const [issuer, leader] = [this.nameOf(node), this.nameOf(this.pdLeader)];
     const isReplaced = node !== this.pdLeader && this.pdLeader >= 0;
     this.rules.fail(

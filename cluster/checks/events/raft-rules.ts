@@ -389,7 +389,7 @@ export class RaftRules implements RaftObserver {
     invariant: InvariantId,
     what: Message | string,
     facts: Facts,
-  ): never {
+  ): void {
     const [node, region] = [this.nameOf(peer.store.node), peer.region.id];
     this.rules.fail(invariant, say`${{ node }} ${what} (region ${region})`, {
       ...facts,

@@ -148,7 +148,7 @@ export class ReadRules {
     }
   }
 
-  private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key, how: Miss): never {
+  private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key, how: Miss): void {
     const write = say`the write of ${txn(startTs)} to ${keyPart(key)}`;
     const message = say`a read at ts ${readTs} missed ${write}, which has commit_ts ${commitTs}`;
     this.rules.fail('txn.snapshot.missed-write', message, {

@@ -162,7 +162,7 @@ export class RowRules {
     return rows.some(({ encoded }) => encoded === key.encoded);
   }
 
-  private lostRollback(key: Key, startTs: number, how: string): never {
+  private lostRollback(key: Key, startTs: number, how: string): void {
     const rollback = say`the protected rollback of ${txn(startTs)} on ${keyPart(key)}`;
     this.rules.fail('txn.lock.rollback', say`${rollback} ${how}`, {
       expected: 'the rollback record stays',

@@ -53,7 +53,7 @@ export class TransactionRules {
     return fate === ROLLED_BACK ? undefined : fate;
   }
 
-  private misordered(key: Key, { startTs, commitTs }: WriteRecord): never {
+  private misordered(key: Key, { startTs, commitTs }: WriteRecord): void {
     const committed = say`${txn(startTs)} was committed at ${commitTime(commitTs)}`;
     this.rules.fail(
       'txn.order',
@@ -67,7 +67,7 @@ export class TransactionRules {
     );
   }
 
-  private torn(startTs: number, key: Key, known: number, fate: number): never {
+  private torn(startTs: number, key: Key, known: number, fate: number): void {
     const [first, second] = [describeOutcome(known), describeOutcome(fate)];
     const fates = say`${first} for one row, but ${second} for ${keyPart(key)}`;
     this.rules.fail('txn.atomic', say`${txn(startTs)} was ${fates}`, {

@@ -115,11 +115,11 @@ export class EventBudget implements Watchdog {
     return say`${{ node }} ${action}${route}${repeats}${result}`;
   }
 
-  private fail({ step, times, sinceUs }: BusyLoop, message: Message): never {
+  private fail({ step, times, sinceUs }: BusyLoop, message: Message): void {
     const { node, peer, request, key, keys, region, error, component } = step;
     const waitsFor = key === undefined ? request : `${request} for ${key}`;
     const attempts = { attempts: times, ...(error && { lastError: error }) };
-    return this.cluster.rules.fail('cluster.livelock', message, {
+    this.cluster.rules.fail('cluster.livelock', message, {
       kind: 'symptom',
       component,
       variant: `${request} ${error ?? ''}`,

@@ -49,20 +49,16 @@ function wrongTtl(
   { kind, startTs, primary }: Locking | TxnHeartBeatRequest,
   leftMs: number,
   dueMs: number,
-): never {
+): void {
   const observed = `a TTL that ${leftMs > 0 ? `had ${leftMs} ms left` : 'had already expired'}`;
   const sent = say`${context.activeName()} sent a ${kind} for ${txn(startTs)}`;
-  return context.rules.fail(
-    'txn.client.ttl',
-    say`${sent} with ${observed} (expected ${dueMs} ms)`,
-    {
-      expected: `a TTL of the transaction's age and ${dueMs} ms`,
-      observed,
-      variant: kind,
-      keys: [primary],
-      transactions: [{ startTs, role: 'owns the lock' }],
-    },
-  );
+  context.rules.fail('txn.client.ttl', say`${sent} with ${observed} (expected ${dueMs} ms)`, {
+    expected: `a TTL of the transaction's age and ${dueMs} ms`,
+    observed,
+    variant: kind,
+    keys: [primary],
+    transactions: [{ startTs, role: 'owns the lock' }],
+  });
 }
 
 /** Stale reads and `tidb_snapshot` do not hold back GC. Only the GC lifetime protects them. */

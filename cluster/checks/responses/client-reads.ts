@@ -40,19 +40,15 @@ abstract class ClientRead {
     return isTaken;
   }
 
-  protected fail(subject: Message, expected: string, observed: string, keys: Key[] = []): never {
+  protected fail(subject: Message, expected: string, observed: string, keys: Key[] = []): void {
     const { context, readTs } = this;
     const read = say`the read of ${subject} at ts ${readTs} by ${context.activeName()}`;
-    return context.rules.fail(
-      'txn.client.reads',
-      say`${read} ${observed} (expected: ${expected})`,
-      {
-        expected,
-        observed: `it ${observed}`,
-        keys,
-        transactions: [{ readTs, role: 'got the wrong result' }],
-      },
-    );
+    context.rules.fail('txn.client.reads', say`${read} ${observed} (expected: ${expected})`, {
+      expected,
+      observed: `it ${observed}`,
+      keys,
+      transactions: [{ readTs, role: 'got the wrong result' }],
+    });
   }
 }
 

@@ -13,7 +13,7 @@ import type { TransactionLog } from './transaction-log.ts';
 /** The assertions on one transaction. */
 export interface ClientAssertions extends Pick<Assertions, 'examined'> {
   /** @param observed a clause about the transaction */
-  fail(rule: InvariantId, key: Key, expected: string, observed: Message | string): never;
+  fail(rule: InvariantId, key: Key, expected: string, observed: Message | string): void;
 }
 
 export function checkTransaction(
@@ -143,6 +143,7 @@ function checkSecondPhase(known: CommitKnowledge, primary: Key, rules: ClientAss
     if (!isTwoPhase) {
       const observed = say`${committed}, which is not the commit_ts that its locks determine`;
       rules.fail('txn.decision.committer', primary, `commit_ts ${calculatedTs}`, observed);
+      continue;
     }
     const observed = say`${committed}, which PD had issued before its last prewrite`;
     rules.fail('txn.decision.committer', primary, `a commit_ts above ${completeTs}`, observed);
@@ -179,6 +180,7 @@ function checkOutcome(
     const observed = `was reported as committed, although no store had confirmed its ${missing}`;
     const expected = 'an error, or an undetermined result';
     rules.fail('requests.commit-confirmed', key, expected, observed);
+    return;
   }
   rules.examined['txn.client.outcome']++;
   const rule = 'txn.client.outcome';
@@ -194,6 +196,7 @@ function checkOutcome(
   if (log.ofKind('batch-rollback').length > 0) {
     const observed = 'was rolled back by its client, although it may have committed';
     rules.fail(rule, key, 'its locks are left to the lock resolvers', observed);
+    return;
   }
   if (log.exchanges.some(({ isUnknown }) => isUnknown)) return;
   const observed = 'was reported as undetermined, although every request had got its response';

@@ -40,6 +40,7 @@ import { render } from '../../../rules/render.ts';
 import type { ObservedViolation } from '../../../rules/violation.ts';
 import { Halted } from '../../phases/active-run.ts';
 import { withCircumstance } from '../../phases/circumstance.ts';
+import { matcherOf } from '../../phases/expected-violations.ts';
 import { UNWATCHED } from '../../phases/input-and-result.ts';
 import { runPhases } from '../../phases/run-phases.ts';
 import { isForeign } from '../../settings/case-name.ts';
@@ -154,7 +155,9 @@ export async function retrace(
     if (!(error instanceof Halted)) throw error;
   });
   if (stopping() || hasDiverged) return undefined;
-  const earlier = tracer && earlierViolation(failure, cluster.collector.violations);
+  const isExpected = matcherOf(input.expectedFindings);
+  const unexpected = cluster.collector.violations.filter((one) => !isExpected(one));
+  const earlier = tracer && earlierViolation(failure, unexpected);
   const plan = culprit && (await explain(cluster, culprit));
   const found = earlier
     ? undefined
