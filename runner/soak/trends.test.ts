@@ -80,7 +80,7 @@ test('a downtime that grows by 20 % a night is worse than on the oldest night', 
   );
 });
 
-test('panics that rise in soaks of one seed are named, although other figures are decided', async () => {
+test('panics that rise in soaks of one seed are named beside decided figures', async () => {
   for (const [nth, panicked] of [0, 0, 24, 24].entries()) {
     const day = nth + 1;
     const breaches = { ...countBreaches([], []), total: 29, panicked };

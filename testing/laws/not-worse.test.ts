@@ -65,7 +65,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
     expect(examined).toBeGreaterThan(RUNS.numRuns / 4);
   });
 
-  test('where a share is "no clear difference", a rise to all or a fall to none would be seen', () => {
+  test('where a share is "no clear difference", a change to all or none would be seen', () => {
     const property = fc.property(soaks('share'), (soak) => {
       if (resultOf(soak, soak.seeds) !== UNCHANGED) return;
       const extremes = [0, 1].map((sample) => changed(soak.seeds, () => sample));
@@ -74,7 +74,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
     fc.assert(property, RUNS);
   });
 
-  test('seeds that stall, and a peak that is 20 times higher, are not "no clear difference"', () => {
+  test('seeds that stall, and a peak 20 times higher, are not "no clear difference"', () => {
     const property = fc.property(soaks('throughput', 'peak'), fc.nat(30), (soak, last) => {
       const seeds = changed(soak.seeds, (sample) => sample + 1);
       const highest = Math.max(...seeds.flat());
@@ -97,7 +97,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
     fc.assert(property, { ...RUNS, numRuns: 100 });
   });
 
-  test('the trend does not clear a night that is far worse than the oldest, however it got there', async () => {
+  test('the trend does not clear a night that is far worse than the oldest', async () => {
     const steps = fc.array(fc.constantFrom(1.2, 1.5, 3), { minLength: 5, maxLength: 7 });
     const sizes = fc.constantFrom(1, 6, 20);
     const property = fc.asyncProperty(steps, sizes, fc.boolean(), async (factors, seeds, same) => {
