@@ -70,7 +70,7 @@ describe.each(RUN_CHECKS.map((check) => [check.name, check] as const))('%s', (_,
 
 test('a row that cannot be written says so, and the other rows remain', () => {
   const counters = { workload: { operations: 5 }, memory: {} };
-  expect(describeChecks({ counters, violations: [] }).rows).toMatchObject([
+  expect(describeChecks({ counters, violations: {} }).rows).toMatchObject([
     { name: 'workload', lines: ['5 operations'] },
     { name: 'memory', verdict: 'unknown' },
   ]);

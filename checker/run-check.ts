@@ -6,15 +6,14 @@
  *
  *     observe, judge, count ─▶ counters ─▶ added up over the seeds ─▶ describe ─▶ a row, and gaps
  *
- * A row can also stand for several other checks, as `money` does for those of the ledger.
- * `catalogue.ts` lists them all.
+ * A row can also stand for the rules that name it, as `money` does for those of the ledger
+ * (`row-subject.ts`). `catalogue.ts` lists them all.
  */
 
 import { count } from '../base/counted.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { describeHarm } from '../rules/harm.ts';
 import type { RuleDeclaration } from '../rules/rule.ts';
-import type { Violation } from '../rules/violation.ts';
 import type { ErrorSummary } from './causes/error-summary.ts';
 import type { CheckCollector } from './check.ts';
 import type { VerdictKind } from './checker.ts';
@@ -23,14 +22,15 @@ import type { Figure } from './figures.ts';
 import type { Op } from './history.ts';
 import type { QuotaBreach } from './quota/breaches.ts';
 import type { Downtime, RecoveryPeriod } from './recovery/summary.ts';
+import type { RowViolation } from './row-subject.ts';
 
 export interface RunCheck<Counted extends Counters = Counters> {
   /** The name of its row, and of its counters in JSON. */
   readonly name: string;
   /** The rule that it decides itself. */
   readonly rule?: OwnRule;
-  /** Whether its row also shows the verdict on this rule of another check. */
-  covers?(rule: Pick<Violation, 'rule' | 'check' | 'component' | 'harm'>): boolean;
+  /** Whether its row states damage to data, whichever check of a run with this row has seen it. */
+  readonly isOfData?: true;
   /** Called once for each run. */
   start(): StartedCheck<Counted>;
   /** Gets the counters of one run, or their sums over a soak. */
@@ -92,7 +92,7 @@ export interface PerformanceSamples {
 /** The verdicts of the checks that a row covers. */
 export interface RowStanding {
   /** The worst violation. In a soak it has its seed. */
-  readonly violation: (Violation & { readonly seed?: string }) | undefined;
+  readonly violation: RowViolation | undefined;
   /** Number of runs that have these counters. */
   readonly runs: number;
   /** Of those, the runs in which one of the checks could not decide. */

@@ -63,7 +63,9 @@ function titleOf({ name }: ReportedCheck): string {
 
 function resultOf(check: ReportedCheck): CheckRow['result'] {
   if (check.verdict !== 'valid') return check.verdict;
-  if (check.expected !== undefined) return 'expected';
+  // This check skips only the known panic, which breaks its rule all the same.
+  const hasKnownPanic = check.name === 'quota.no-panic' && Boolean(check.skipped);
+  if (check.expected !== undefined || hasKnownPanic) return 'expected';
   return isNotExercised(check) ? 'not exercised' : 'valid';
 }
 

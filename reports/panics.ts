@@ -3,6 +3,7 @@
 import { counted } from '../base/counted.ts';
 import { ER } from '../base/error-codes.ts';
 import { formatCommand } from '../base/format-command.ts';
+import type { MemoryCounters } from '../checker/rows/memory.ts';
 import type { WorstStatement } from './model/memory-report.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { RunSummary } from './model/run-summary.ts';
@@ -54,6 +55,7 @@ export const KNOWN_ISSUE = {
   fixed: 'From v7.6 such a statement spills or is cancelled with error 8175, without a panic.',
   version: 'v5.5.0-nightly',
   onItsVersion: 'Run it on the version of issue 32624, where a cancellation is a panic',
+  met: 'met the panic of issue 32624 as expected',
   withFixed: 'Compare it with a fixed version',
   comparison: formatCommand('reproduce', ['32624'], { quick: true }),
 } as const;
@@ -73,6 +75,18 @@ export function isKnownIssue(report: ReportWithMemory): boolean {
   const hasItsError =
     errorCode === ER.UNKNOWN_ERROR && errorText === `Out Of Memory Quota![conn_id=${connection}]`;
   return hasItsError && quota > 0 && maxConsumed >= quota && isSeeded !== true;
+}
+
+/** Whether a run has passed with the panic of {@link KNOWN_ISSUE}: any other is a violation. */
+export function hasMetKnownPanic({
+  verdict,
+  counters,
+  violations = [],
+}: Pick<RunSummary, 'verdict' | 'counters' | 'violations'>): boolean {
+  const { panicked = 0 } =
+    (counters as { memory?: MemoryCounters } | undefined)?.memory?.breaches ?? {};
+  const hasOtherPanic = violations.some(({ rule }) => rule === 'quota.no-panic');
+  return verdict === 'valid' && panicked > 0 && !hasOtherPanic;
 }
 
 /** How many unexpected panics there were, and whether they are known; empty without any. */

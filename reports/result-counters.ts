@@ -1,7 +1,7 @@
 /** Counts the verdicts of a run's checks, so that a soak can add them up like any other counter. */
-import { declarationOf, RUN_CHECKS } from '../checker/catalogue.ts';
+import { RUN_CHECKS } from '../checker/catalogue.ts';
 import { type Counters, countNames } from '../checker/counters.ts';
-import type { RunCheck } from '../checker/run-check.ts';
+import { isSubjectOf } from '../checker/row-subject.ts';
 import { CHECKER_FAILED } from '../rules/guard.ts';
 import type { ResultCounters } from './model/result-counters.ts';
 import type { ReportedCheck } from './model/run-report.ts';
@@ -11,11 +11,9 @@ type Decided = Pick<ReportedCheck, 'name' | 'verdict' | 'cause' | 'undecided' | 
 export function withVerdictCounts(counters: Counters, checks: readonly Decided[]): ResultCounters {
   const open = checks
     .filter(({ verdict, isCutShort }) => verdict === 'unknown' || isCutShort)
-    .map(({ name }) => {
-      return { rule: name, check: name, component: declarationOf(name)?.component ?? 'unknown' };
-    });
+    .map(({ name }) => ({ rule: name }));
   const rows = RUN_CHECKS.filter(({ name }) => counters[name] !== undefined).map((check) => {
-    const undecided = Number(open.some((one) => isCoveredBy(check, one)));
+    const undecided = Number(open.some((one) => isSubjectOf(check, one)));
     return [check.name, { runs: 1, undecided }];
   });
   const failed = checks.filter((check) => exceptionOf(check) !== undefined).map(({ name }) => name);
@@ -24,14 +22,6 @@ export function withVerdictCounts(counters: Counters, checks: readonly Decided[]
     rows: Object.fromEntries(rows),
     ...(failed.length > 0 && { failedChecks: countNames(failed) }),
   };
-}
-
-/** Whether the row of a check shows the verdict on a rule. */
-export function isCoveredBy(
-  { rule, covers }: RunCheck,
-  other: Parameters<NonNullable<RunCheck['covers']>>[0],
-): boolean {
-  return other.check === rule?.id || covers?.(other) === true;
 }
 
 /** The sentence that says that a check ended with an exception; undefined if it did not. */

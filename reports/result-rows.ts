@@ -5,16 +5,45 @@
 import { counted } from '../base/counted.ts';
 import { declarationOf, RUN_CHECKS } from '../checker/catalogue.ts';
 import type { Counters } from '../checker/counters.ts';
+import { isSubjectOf, type RowViolation } from '../checker/row-subject.ts';
 import type { Described, ResultRow, RunCheck } from '../checker/run-check.ts';
 import type { Violation } from '../rules/violation.ts';
 import { worstFirst } from './failures/rank.ts';
 import type { ResultCounters } from './model/result-counters.ts';
-import { isCoveredBy } from './result-counters.ts';
+
+/** By the name of a row: the worst violation of its subject. */
+export type RowViolations = Readonly<Record<string, RowViolation>>;
+
+interface RunWithRows {
+  /** Only in a soak. */
+  readonly seed?: string;
+  readonly counters?: ResultCounters | undefined;
+  readonly violations?: readonly Violation[] | undefined;
+}
+
+/** Each violation is judged with its own run, because many checks serve several cases. */
+export function violationsByRow(runs: readonly RunWithRows[]): RowViolations {
+  const entries = RUN_CHECKS.flatMap((check) => {
+    const [worst] = runs
+      .flatMap(({ seed, counters, violations = [] }) =>
+        violations
+          .filter(
+            (one) => one.harm && isSubjectOf(check, one, counters?.[check.name] !== undefined),
+          )
+          .map((one) => (seed === undefined ? one : { ...one, seed })),
+      )
+      .sort(worstFirst);
+    if (worst?.harm === undefined) return [];
+    const { rule, harm, seed, isExpected } = worst;
+    return [[check.name, { rule, harm, ...(seed && { seed }), ...(isExpected && { isExpected }) }]];
+  });
+  return Object.fromEntries(entries);
+}
 
 /** What a run or a soak has tested. */
 export interface Tested {
   readonly counters: ResultCounters;
-  readonly violations: readonly Violation[];
+  readonly violations: RowViolations;
   /** What to call a panic that is no violation. */
   readonly expectedPanics?: string | undefined;
 }
@@ -33,8 +62,7 @@ function describe(check: RunCheck, tested: Tested): Described {
   const own = counters[check.name] as Counters | undefined;
   if (own === undefined) return {};
   const { runs = 1, undecided = 0 } = counters.rows?.[check.name] ?? {};
-  const covered = violations.filter((one) => one.harm !== undefined && isCoveredBy(check, one));
-  const [violation] = covered.sort(worstFirst);
+  const violation = violations[check.name];
   try {
     return check.describe(own, { violation, runs, undecided, expectedPanics });
   } catch (error) {

@@ -7,7 +7,7 @@ import { expectedIn } from './expected.ts';
 import { growthLines, uncheckedLeaks } from './growth-lines.ts';
 import type { RunReport } from './model/run-report.ts';
 import { exceptionOf } from './result-counters.ts';
-import { describeChecks, notCheckedRow, rowWith } from './result-rows.ts';
+import { describeChecks, notCheckedRow, rowWith, violationsByRow } from './result-rows.ts';
 import { hasEndedAtViolation } from './standing.ts';
 import { wordingOf } from './target-wording.ts';
 
@@ -24,7 +24,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   const { rows, gaps } = describeChecks({
     // No check is decided before the end.
     counters: running ? { ...counters, rows: {} } : counters,
-    violations,
+    violations: violationsByRow([{ counters, violations }]),
     expectedPanics: expectedIn(checks).length === 0 ? wordingOf(summary).expectedPanics : undefined,
   });
   // The findings have a list of their own.

@@ -5,13 +5,15 @@ import { describeLead, leadingHarms } from './failures/describe.ts';
 import { groupFailures } from './failures/group.ts';
 import { harmsOf } from './failures/rank.ts';
 import type { RunSummary } from './model/run-summary.ts';
+import { hasMetKnownPanic, KNOWN_ISSUE } from './panics.ts';
 import { targetName } from './target-name.ts';
 import { joined } from './text/terminal.ts';
 
 /** `lost data; ledger on simulated TiDB v8.5.0, seed 7`. It follows the verdict. */
 export function titleOfRun(summary: RunSummary, target = targetName(summary)): string {
   const lead = describeLead(harmsOf(summary.violations ?? []));
-  return joined([lead, `${summary.case} on ${target}, seed ${summary.seed}`], '; ');
+  const panic = hasMetKnownPanic(summary) && KNOWN_ISSUE.met;
+  return joined([lead, panic, `${summary.case} on ${target}, seed ${summary.seed}`], '; ');
 }
 
 /** A harm that the headline does not state, in one sentence. */

@@ -7,6 +7,9 @@ import type { Harm } from './harm.ts';
  */
 export type When = 'event' | 'state' | 'end' | 'replay';
 
+/** The rows of a result that state the verdict on rules of the catalogue. */
+export type RowName = 'money' | 'memory' | 'recovery';
+
 /** A rule of the catalogue. An id with three parts is a sub-rule of its first two. */
 export interface RuleDeclaration {
   /** The rule in one line. */
@@ -26,13 +29,15 @@ export interface RuleDeclaration {
   readonly when: When;
   /** The check that reports it. By default, that is the first two parts of its id. */
   readonly check?: string;
+  /** The row whose subject it is. */
+  readonly row?: RowName;
   /** Any other violated check gives the headline: its replay is more likely to find the cause. */
   readonly ranksLast?: true;
   /** A run cannot do all its work after a violation, so it is never offered for acceptance. */
   readonly cutsRunShort?: true;
 }
 
-type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check' | 'harm'>;
+type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check' | 'harm' | 'row'>;
 type Entry = Omit<RuleDeclaration, keyof Defaults> & Partial<Defaults>;
 
 /** Declares rules by id, each with the defaults unless it states its own. */

@@ -7,7 +7,7 @@ import {
   describeOutcomes,
   provokedBreaches,
 } from '../quota/breach-counts.ts';
-import { type RowStanding, type RunCheck, verdictRow } from '../run-check.ts';
+import { type ResultRow, type RowStanding, type RunCheck, verdictRow } from '../run-check.ts';
 
 export type MemoryCounters = {
   /** Statements that exceeded a memory limit, by outcome. */
@@ -22,12 +22,9 @@ export type MemoryCounters = {
   readonly outgrownAtUs?: number;
 };
 
-const OF_MEMORY = /^(?:quota\.|memory\.|ledger\.same-answer|generated-sql\.quota)/;
-
 /** The row of the quota contract. */
 export const MEMORY: RunCheck<MemoryCounters> = {
   name: 'memory',
-  covers: ({ check, component }) => component === 'memory' || OF_MEMORY.test(check),
   start: () => ({
     count({ breaches, effectiveFaults, ledger }) {
       const own = breaches.filter(({ isOfVerification }) => isOfVerification);
@@ -47,14 +44,12 @@ export const MEMORY: RunCheck<MemoryCounters> = {
     const { breaches, verification } = counters;
     const gaps = verification?.total === 0 ? ['a verification that outgrows its quota'] : [];
     const all = breaches.total === 0 ? 'no quota breach' : counted(breaches.total, 'quota breach');
-    const success =
-      breaches.panicked === 0
-        ? `no session panic in ${all}`
-        : `${all}; ${count(breaches.panicked)} ${standing.expectedPanics}`;
-    const row = verdictRow(standing, success, all);
-    // Without a breach there is no success to claim.
-    if (breaches.total === 0)
-      return { row: row.verdict === 'valid' ? { lines: [all] } : row, gaps };
+    const panics = `${count(breaches.panicked)} ${standing.expectedPanics}`;
+    const outcome = breaches.panicked === 0 ? `no session panic in ${all}` : `${all}; ${panics}`;
+    // Without a breach there is no success to claim, and an expected panic is still a panic.
+    if (breaches.total === 0) return { row: withoutTick(verdictRow(standing, all, all)), gaps };
+    const stated = verdictRow(standing, outcome, all);
+    const row = breaches.panicked === 0 ? stated : withoutTick(stated);
     const lines = [...row.lines, ...describeGrowth(counters)];
     return { row: { ...row, lines, details: detailsOf(counters, standing) }, gaps };
   },
@@ -73,6 +68,10 @@ function shareOf(
   const samples = samplesIn({ 0: breaches.total - breaches[outcome], 1: breaches[outcome] });
   const name = `quota breaches that ${words}`;
   return { name, unit: 'share', statistic: 'mean', dependsOn: ['length', 'probe'], samples };
+}
+
+function withoutTick(row: Pick<ResultRow, 'verdict' | 'lines'>): typeof row {
+  return row.verdict === 'valid' ? { lines: row.lines } : row;
 }
 
 function describeGrowth(counters: MemoryCounters): string[] {

@@ -1,5 +1,4 @@
 import { counted } from '../../base/counted.ts';
-import { harmsData } from '../../rules/harm.ts';
 import { type RunCheck, verdictRow } from '../run-check.ts';
 
 export type MoneyCounters = {
@@ -13,17 +12,11 @@ export type MoneyCounters = {
   readonly otherOperations: number;
 };
 
-/** Late verifications are a matter of liveness, and results under a quota one of memory. */
-export function isOfMoney(rule: string): boolean {
-  return /^ledger\.(?!verification-rate|same-answer)/.test(rule);
-}
-
 /** The row of the ledger's checks. */
 export const MONEY: RunCheck<MoneyCounters> = {
   name: 'money',
   // Money is not conserved in a database that has damaged data, whichever check has seen that.
-  covers: ({ rule, component, harm }) =>
-    harmsData(harm) || (isOfMoney(rule) && component !== 'memory'),
+  isOfData: true,
   start: () => ({
     count: ({ ledger, operations }) =>
       ledger && {

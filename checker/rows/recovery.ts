@@ -14,7 +14,6 @@ export type RecoveryCounts = {
 
 export const RECOVERY: RunCheck<RecoveryCounts> = {
   name: 'recovery',
-  covers: ({ rule }) => rule === 'progress.recovery',
   start: () => ({
     count({ recovery }) {
       const countOf = (wanted: RecoveryPeriod['result']): number =>

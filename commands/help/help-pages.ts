@@ -45,7 +45,16 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
   },
   soak: {
     summary: 'run many seeds, each with its own cluster and faults',
-    common: ['for', 'seeds', 'until-failure', 'run-time', 'jobs', 'max-unknown', 'resume'],
+    common: [
+      'for',
+      'seeds',
+      'until-failure',
+      'run-time',
+      'jobs',
+      'max-unknown',
+      'known-panic',
+      'resume',
+    ],
     examples: [
       'soak --for 10m',
       'soak ledger --run-time 6h --for 8h',

@@ -37,6 +37,7 @@ export const GENERATED_SQL_RULES = declareRules(
       text: 'a query returns the same rows with little memory, unless it is cancelled',
       unit: 'result',
       subject: 'generated queries with little memory',
+      row: 'memory',
       skips: 'the query was cancelled',
     },
     'generated-sql.conflicts': {

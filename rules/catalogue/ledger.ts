@@ -9,6 +9,7 @@ export const LEDGER_RULES = declareRules(
       unit: 'verification',
       subject: 'the total balance during the run',
       harm: 'wrong answer',
+      row: 'money',
     },
     'ledger.verification-rate': {
       text: 'a verification succeeds at least once in every verification bound',
@@ -20,42 +21,50 @@ export const LEDGER_RULES = declareRules(
       text: 'every index is consistent with the rows of the table',
       unit: 'table',
       subject: "the ledger's indexes",
+      row: 'money',
     },
     'ledger.final-total': {
       text: 'the latest balances in the final read sum to 0',
       unit: 'account',
       subject: 'the final balances',
+      row: 'money',
     },
     'ledger.causality-unique': {
       text: 'no two transfers write the same entry of an account',
       unit: 'row',
       subject: "the ledger's rows",
+      row: 'money',
     },
     'ledger.causality-contiguous': {
       text: 'the entries of an account are numbered without a gap',
       unit: 'row',
       subject: "the ledger's rows",
+      row: 'money',
     },
     'ledger.balance-chain': {
       text: 'each balance is the previous balance plus the amount of the transfer',
       unit: 'row',
       subject: "the ledger's rows",
+      row: 'money',
     },
     'ledger.posting-pairs': {
       text: 'a transfer has two entries, in two accounts, that cancel each other',
       unit: 'posting group',
       subject: 'stored transfers',
+      row: 'money',
     },
     'ledger.acked-present': {
       text: 'a transfer that was reported as committed is in the table',
       unit: 'transfer',
       subject: 'stored transfers',
       harm: 'lost data',
+      row: 'money',
     },
     'ledger.no-phantom': {
       text: 'a transfer that was reported as failed is not in the table',
       unit: 'posting group',
       subject: 'stored transfers',
+      row: 'money',
     },
     'ledger.same-answer': {
       text: 'a query returns the same result under a memory quota as without one',
@@ -63,6 +72,7 @@ export const LEDGER_RULES = declareRules(
       subject: 'query results under a quota',
       harm: 'wrong answer',
       component: 'memory',
+      row: 'memory',
     },
   },
 );

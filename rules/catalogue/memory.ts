@@ -2,7 +2,7 @@ import { declareRules } from '../rule.ts';
 
 /** The contract of a memory quota. */
 export const QUOTA_RULES = declareRules(
-  { when: 'end', component: 'memory', harm: 'broken rule' },
+  { when: 'end', component: 'memory', harm: 'broken rule', row: 'memory' },
   {
     'quota.no-panic': {
       text: 'a memory quota ends a statement with an error, not with a panic or a lost session',
@@ -134,7 +134,7 @@ export const QUOTA_RULES = declareRules(
  * servers.
  */
 export const CLIENT_QUOTA_RULES = declareRules(
-  { when: 'end', component: 'memory', harm: 'broken rule' },
+  { when: 'end', component: 'memory', harm: 'broken rule', row: 'memory' },
   {
     'quota.ends': {
       text: 'a statement ends within its time limit, or at the latest after KILL',

@@ -79,6 +79,7 @@ export const RUN_RULES = declareRules(
       text: 'throughput, latency and errors return to their undisturbed level after faults, and while only a minority is down',
       unit: 'period',
       subject: 'throughput after the faults',
+      row: 'recovery',
       harm: 'no progress',
       skips: 'a slowdown could have had a harmless cause, or had no time to end',
       ranksLast: true,

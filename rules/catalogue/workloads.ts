@@ -9,6 +9,7 @@ export const PROGRESS_RULES = declareRules(
       unit: 'client',
       subject: 'progress after the faults',
       cutsRunShort: true,
+      row: 'recovery',
     },
     'progress.each-operation': {
       text: 'each operation of a user-defined case succeeds at least once',

@@ -1,9 +1,9 @@
 import { cancelsWithoutPanic } from '../../base/releases.ts';
+import { isSubjectOf } from '../../checker/row-subject.ts';
 import { MONEY } from '../../checker/rows/money.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
-import { isCoveredBy } from '../../reports/result-counters.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { describeOutages } from '../phases/outages.ts';
 import { targetOf } from '../settings/target.ts';
@@ -33,7 +33,7 @@ export function evidenceOfValid(
   { memory, faults }: Remarks,
   expected: readonly Violation[],
 ): string {
-  const isConserved = !expected.some((one) => isCoveredBy(MONEY, one));
+  const isConserved = !expected.some((one) => isSubjectOf(MONEY, one));
   return [describeCoverage(coverage, isConserved) + (memory ? ` (${memory})` : ''), ...faults].join(
     '; ',
   );

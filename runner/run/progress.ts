@@ -1,6 +1,8 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
-import { isOfMoney } from '../../checker/rows/money.ts';
+import { harmOf } from '../../checker/catalogue.ts';
+import { isSubjectOf } from '../../checker/row-subject.ts';
+import { MONEY } from '../../checker/rows/money.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';
@@ -161,6 +163,7 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
   const { phase, nowUs, safety, tally, violations } = state;
   const hasLength = safety !== undefined && nowUs < safety.untilUs && !hasNoEnd(state);
   const violated = [...violations.map(({ rule }) => rule), ...(state.expectedChecks ?? [])];
+  const isOfMoney = (rule: string): boolean => isSubjectOf(MONEY, { rule, harm: harmOf({ rule }) });
   const isVerified = tally.transfers > 0 && tally.verifications.ok > 0;
   const parts = [
     hasLength

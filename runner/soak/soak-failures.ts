@@ -65,7 +65,7 @@ function seenIn(run: SeedResult, violations: readonly Violation[]): Violation[] 
 }
 
 /** The run to investigate was saved, and is short. */
-function betterExampleFirst(a: SeedResult, b: SeedResult): number {
+export function betterExampleFirst(a: SeedResult, b: SeedResult): number {
   return (
     Number(a.runDir === '') - Number(b.runDir === '') ||
     a.simulatedSeconds - b.simulatedSeconds ||

@@ -8,6 +8,8 @@ import { harmsOf } from '../../reports/failures/rank.ts';
 import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
+import { hasMetKnownPanic } from '../../reports/panics.ts';
+import { type RowViolations, violationsByRow } from '../../reports/result-rows.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { labelOf } from '../settings/case-name.ts';
@@ -18,7 +20,13 @@ import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
-import { distinct, failuresOfSoak, movedTo, violationsOfSeeds } from './soak-failures.ts';
+import {
+  betterExampleFirst,
+  distinct,
+  failuresOfSoak,
+  movedTo,
+  violationsOfSeeds,
+} from './soak-failures.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import { type EarlierFailure, notSeenIn, type SoakHistory } from './soak-history.ts';
 import { exitCodeOfOutcome, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
@@ -92,6 +100,10 @@ export interface SoakReport {
   readonly searched: Searched;
   /** The counters of all seeds, also of those that failed, added up; absent if none has any. */
   readonly counters?: ResultCounters;
+  /** For each row whose subject was violated, the worst violation; absent before 0.9.0. */
+  readonly rowViolations?: RowViolations;
+  /** Present if a valid seed met the panic of TiDB issue 32624, and expected it. */
+  readonly metKnownPanic?: true;
   /** Totals of the seeds that passed, and unexercised checks; absent if no seed recorded them. */
   readonly coverage?: SoakCoverage;
   /** Rare paths and fault points; absent on real servers. */
@@ -207,6 +219,8 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     searched: searchedIn(results),
     ...(leftOut && { leftOut }),
     ...(counters.length > 0 && { counters: addCounters(counters) as ResultCounters }),
+    rowViolations: violationsByRow(results.toSorted(betterExampleFirst)),
+    ...(results.some(hasMetKnownPanic) && { metKnownPanic: true }),
     ...(coverage === undefined ? {} : { coverage }),
     ...(reachability === undefined ? {} : { reachability }),
     ...(dimensions && { dimensions }),

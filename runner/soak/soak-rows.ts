@@ -3,26 +3,42 @@ import { count, counted } from '../../base/counted.ts';
 import type { ResultRow } from '../../checker/run-check.ts';
 import { describeLead } from '../../reports/failures/describe.ts';
 import { countNovelties } from '../../reports/failures/novelty.ts';
-import { describeChecks, notCheckedRow, rowWith } from '../../reports/result-rows.ts';
+import { KNOWN_ISSUE } from '../../reports/panics.ts';
+import {
+  describeChecks,
+  notCheckedRow,
+  type RowViolations,
+  rowWith,
+  violationsByRow,
+} from '../../reports/result-rows.ts';
 import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/target-wording.ts';
+import { joined } from '../../reports/text/terminal.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
 import { expectedRows } from './expected-findings.ts';
 import type { SoakReport } from './soak-report.ts';
 
-/** The worst harm with its seed, and how many causes are new; empty if there is neither. */
-export function leadOfSoak({ harms, failures, earlierSoaks = 0 }: SoakReport): string {
-  return describeLead(harms, countNovelties(failures, earlierSoaks > 0));
+const TO_FAIL_ON_PANIC = 'to fail: --known-panic=fail';
+
+/**
+ * The worst harm with its seed, the known panic if the soak has passed with it, and how many causes
+ * are new; empty if there is none of these. Workflows read the harm first and the counts last.
+ */
+export function leadOfSoak(report: SoakReport): string {
+  const { verdict, harms, failures, earlierSoaks = 0, metKnownPanic } = report;
+  const panic = verdict === 'valid' && metKnownPanic && `${KNOWN_ISSUE.met}; ${TO_FAIL_ON_PANIC}`;
+  const causes = describeLead([], countNovelties(failures, earlierSoaks > 0));
+  return joined([describeLead(harms), panic, causes], '; ');
 }
 
 /** They add up all seeds, also those that failed. */
 export function rowsOfSoak(report: SoakReport): ResultRow[] {
-  const { counters, coverage, target, leftOut, failures = [], expectedViolations = [] } = report;
+  const { counters, coverage, target, leftOut, expectedViolations = [] } = report;
   const remarks = [...rowWith('left out', [leftOut]), ...expectedRows(report)];
   if (counters === undefined) return remarks;
   const expectsOnlyOldPanics = target.startsWith(SIMULATED_TIDB) && expectedViolations.length === 0;
   const { rows, gaps } = describeChecks({
     counters,
-    violations: [...failures.flatMap(({ violations }) => violations), ...expectedViolations],
+    violations: report.rowViolations ?? inferredRowViolations(report),
     expectedPanics: expectsOnlyOldPanics ? SIMULATED_PANICS : undefined,
   });
   return [
@@ -32,6 +48,22 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
     ...undecidedRows(report),
     notCheckedRow(gaps, coverage?.notExercised ?? []),
   ];
+}
+
+/**
+ * A summary before 0.9.0 names the case of a seed only in the path of its saved run. A violation
+ * without such a path counts for every row that it could concern.
+ */
+function inferredRowViolations(report: SoakReport): RowViolations {
+  const { counters, failures, expectedViolations = [] } = report;
+  const { money: _, ...ofOtherCases } = counters ?? {};
+  const all = [...failures.flatMap(({ violations }) => violations), ...expectedViolations];
+  return violationsByRow(
+    all.map((one) => {
+      const [, , name = 'ledger'] = one.runDir?.split(/[/\\]/) ?? [];
+      return { violations: [one], counters: name === 'ledger' ? counters : ofOtherCases };
+    }),
+  );
 }
 
 /** A seed whose worker has died has no counters, and an earlier release left out failed seeds. */

@@ -20,12 +20,13 @@ import { HistoryFiles } from '../../runner/store/history-files.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { versions } from '../../runner/store/version.ts';
 
+const CLIENTS = 4;
 const STARTED_AT = '2020-01-01T00:00:00.000Z';
-/** Every fifth COMMIT response is this late, so that others read what is still in flight. */
-const LATE_US = 150_000;
+/** One client's COMMIT responses are this late, so that the others read what is in flight. */
+const LATE_US = 50_000;
 
 export function optionsOf(name: string, settings: Settings = {}): RunOptions {
-  const short = { runTimeUs: 400_000, concurrency: 4, nemeses: [], ...settings };
+  const short = { runTimeUs: 400_000, concurrency: CLIENTS, nemeses: [], ...settings };
   return resolveOptions(name as RunOptions['case'], short, () => '1');
 }
 
@@ -36,17 +37,20 @@ export async function runWithLateCommits(
   const { kind } = await loadDefinitions(options);
   const input = assemble(options, { ...UNWATCHED, ...observer }, drain, kind);
   const { cluster } = input;
-  let commits = 0;
+  let sessions = 0;
   class LateSession extends WrappedSession {
     override async execute(...statement: Parameters<WrappedSession['execute']>) {
       const result = await super.execute(...statement);
-      if (statement[0] === 'COMMIT' && ++commits % 5 === 0) await cluster.sleep(LATE_US);
+      if (statement[0] === 'COMMIT') await cluster.sleep(LATE_US);
       return result;
     }
   }
   const late: SessionSource = {
     nodeCount: cluster.source.nodeCount,
-    connect: async (node) => new LateSession(await cluster.source.connect(node)),
+    async connect(node) {
+      const session = await cluster.source.connect(node);
+      return ++sessions % CLIENTS === 0 ? new LateSession(session) : session;
+    },
   };
   const source = observedSource(cluster, input.reports as ClientReports, late);
   return runPhasesOnNode({ ...input, source }, {});

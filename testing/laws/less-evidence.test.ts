@@ -51,6 +51,7 @@ function setCase(name: string, hasFinalRead: boolean): string {
 }
 
 const USER_CASE = setCase('ids', false);
+const NEED_EVERY_WRITE = ['list-append', 'register', USER_CASE];
 const OF_TRANSACTIONS = ['list-append', 'rw-register', 'register', 'long-fork', 'monotonic'];
 const CASES = [
   ...[...OF_TRANSACTIONS, 'sequential', 'bank'].map((name) => [name, optionsOf(name)] as const),
@@ -76,6 +77,8 @@ describe('law 4: less evidence never convicts', () => {
         const text = cut(at);
         expect((await checkRun(folder.path, {})).verdict).toBe('unknown');
         expect((await checkPartialRun(folder))?.summary.cause).toBeUndefined();
+        if (NEED_EVERY_WRITE.includes(options.case))
+          expect((await concludeKilledRun(folder)).summary.verdict).toBe('unknown');
         if (!OF_TRANSACTIONS.includes(name) || text.split('\n').length < 10) return;
         writeFileSync(copy, text);
         const alone = await checkHistory(copy, fileChunks(copy), { model: 'snapshot-isolation' });
@@ -88,15 +91,18 @@ describe('law 4: less evidence never convicts', () => {
   );
 
   test('a healthy run that is aborted at any step is never invalid', async () => {
-    const names = ['list-append', 'register', USER_CASE];
-    const property = fc.asyncProperty(fc.constantFrom(...names), fc.nat(120), async (name, ops) => {
-      let recorded = 0;
-      const { checks } = await runWithLateCommits(optionsOf(name), {
-        operation: () => void recorded++,
-        stopping: () => recorded > ops,
-      });
-      expect(compose(checks).verdict).not.toBe('invalid');
-    });
+    const property = fc.asyncProperty(
+      fc.constantFrom(...NEED_EVERY_WRITE),
+      fc.nat(120),
+      async (name, ops) => {
+        let recorded = 0;
+        const { checks } = await runWithLateCommits(optionsOf(name), {
+          operation: () => void recorded++,
+          stopping: () => recorded > ops,
+        });
+        expect(compose(checks).verdict).not.toBe('invalid');
+      },
+    );
     await fc.assert(property, { seed: 132, numRuns: 8 });
   });
 });

@@ -7,7 +7,8 @@ import { examinedBy, hasPassed } from '../../check-counts.ts';
 import { describeBreaches } from '../../coverage.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
 import type { MemoryReport } from '../../model/memory-report.ts';
-import type { RunSummary } from '../../model/run-summary.ts';
+import { hasMetKnownPanic } from '../../panics.ts';
+import { rowsOfRun } from '../../run-rows.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
 import { shareOfQuotaChart, verificationChart, withoutProvoked } from '../memory/memory-charts.ts';
@@ -19,7 +20,7 @@ const HEIGHT = 190;
 /** The two results of a valid ledger run: the money, and memory against the quota. */
 export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Element {
   const { report, view, ledger } = run;
-  const { summary, memory, realCluster } = report;
+  const { memory, realCluster } = report;
   const money = useMemo(() => progressChart(ledger), [ledger]);
   const quota = useMemo(() => {
     const spec = memory
@@ -27,7 +28,7 @@ export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Elemen
       : verificationChart(realCluster?.verifications);
     return spec && { ...spec, height: HEIGHT };
   }, [memory, realCluster]);
-  const [title, text] = quotaResult(summary, report.remarks?.outgrownAtUs);
+  const [title, text] = quotaResult(report);
   return (
     <div class="results">
       <Card id="money" title={passed(`Money was conserved${report.running ? ' so far' : ''}`)}>
@@ -60,19 +61,24 @@ function moneyResult({ report: { summary, checks } }: Run): string {
   return sentences.filter(Boolean).join('');
 }
 
-function quotaResult(
-  { coverage, memory }: RunSummary,
-  outgrownAtUs: number | undefined,
-): [title: JSX.Element, text: string] {
+/** It has a tick only if the row `memory` has one. The earliest releases had no rows. */
+function breachesTitle(report: Run['report'], panicked: number): JSX.Element {
+  const row = rowsOfRun(report).find(({ name }) => name === 'memory');
+  if (panicked === 0 && (row === undefined || row.verdict === 'valid'))
+    return passed('No quota breach ended in a session panic');
+  const title = hasMetKnownPanic(report.summary)
+    ? 'Session panics were expected: --known-panic=expect'
+    : `Memory: ${row?.lines[0] ?? counted(panicked, 'session panic')}`;
+  return <span class="unknown">{title}</span>;
+}
+
+function quotaResult(report: Run['report']): [title: JSX.Element, text: string] {
+  const { coverage, memory } = report.summary;
+  const { outgrownAtUs } = report.remarks ?? {};
   const breaches = coverage?.breaches;
   if (breaches !== undefined && breaches.total > 0) {
     const during = `${count(breaches.duringFaults)} of them overlapped a fault`;
-    const title =
-      breaches.panicked === 0 ? (
-        passed('No quota breach ended in a session panic')
-      ) : (
-        <span class="unknown">Session panics were expected: --known-panic=expect</span>
-      );
+    const title = breachesTitle(report, breaches.panicked);
     const own = coverage?.verificationBreaches;
     if (own !== undefined && outgrownAtUs !== undefined) {
       const first = `The verification first reached its quota at ${clock(outgrownAtUs)}`;

@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { PROGRAM } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+function soak(cwd: string, flags: string) {
+  const args = ['soak', ...flags.split(' '), '--no-shrink', '--jobs=1'];
+  return execa(process.execPath, [PROGRAM, ...args], { cwd, reject: false });
+}
+
+test('a soak that meets issue 32624 passes, says so first, and fails with the flag', async () => {
+  const project = temporaryFolder();
+  const ledger = 'ledger --scale 1/1024 --accounts 1500 --transfers-per-second 4 --ledger-age 20m';
+  const flags = `${ledger} --run-time 30s --tidb-version v5.5.0-nightly --seeds 1`;
+  const met = '✓ valid: met the panic of issue 32624 as expected; to fail: --known-panic=fail';
+  const { exitCode, stdout } = await soak(project, `${flags} --folder night`);
+  expect([exitCode, stdout.split('\n')[0]]).toEqual([0, met]);
+  expect(stdout).toMatch(/^memory +\d+ quota breaches; \d+ panicked as expected/m);
+  const junit = readFileSync(join(project, 'night', 'junit.xml'), 'utf8');
+  expect(junit).toContain(met);
+  expect(junit).not.toMatch(/memory +✓/);
+  expect((await soak(project, `${flags} --known-panic=fail`)).exitCode).toBe(1);
+});
+
+test('corrupt data in a seed of generated SQL leaves the money of the ledger conserved', async () => {
+  const { stdout } = await soak(temporaryFolder(), '--bug client.unknownAsFail --seeds 1..3');
+  expect(stdout).toMatch(/^✗ invalid: corrupt data in seed 3/);
+  expect(stdout).toMatch(/^money +✓ conserved/m);
+});
