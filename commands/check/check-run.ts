@@ -7,7 +7,7 @@ import { MAY_EXPLAIN } from '../../checker/missing-writes.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import { anomaliesOf } from '../../checker/timestamps/of-file.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
-import { WorkloadChecker } from '../../checker/workload-checker.ts';
+import { SETUP, WorkloadChecker } from '../../checker/workload-checker.ts';
 import { caseFor } from '../../runner/phases/case-for.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
@@ -50,7 +50,7 @@ async function checkPart(
 ): Promise<CheckedHistory> {
   const { options } = status;
   const problem = `the history is incomplete: ${whyUnfinished(status) ?? 'its end was not saved'}`;
-  const isEmpty = (await firstOperation(path)) === undefined;
+  const isEmpty = !(await hasWorkload(path));
   const checked = isEmpty
     ? historyOf([], { all: 0, ok: 0 }, path, labelOfRun(options))
     : await checkAgain(path, options, request, new PartialHistory(path));
@@ -74,6 +74,11 @@ function wasAborted({ summary }: RunStatus): boolean {
 
 async function checkerOf(options: RunOptions): Promise<HistoryChecker> {
   return caseFor(options, await kindOf(options.case)).checker();
+}
+
+async function hasWorkload(path: string): Promise<boolean> {
+  for await (const { f } of readHistory(path)) if (f !== SETUP) return true;
+  return false;
 }
 
 async function firstOperation(path: string): Promise<Op | undefined> {

@@ -26,8 +26,16 @@ const STARTED_AT = '2020-01-01T00:00:00.000Z';
 const LATE_US = 50_000;
 
 export function optionsOf(name: string, settings: Settings = {}): RunOptions {
-  const short = { runTimeUs: 400_000, concurrency: CLIENTS, nemeses: [], ...settings };
-  return resolveOptions(name as RunOptions['case'], short, () => '1');
+  const short = {
+    runTimeUs: 400_000,
+    concurrency: CLIENTS,
+    transfersPerSecond: 300,
+    nemeses: [],
+    ...settings,
+  };
+  // With few keys, a write in flight is soon read.
+  const keys = ['list-append', 'rw-register', 'register'].includes(name) && { keyCount: 2 };
+  return resolveOptions(name as RunOptions['case'], { ...keys, ...short }, () => '1');
 }
 
 export async function runWithLateCommits(

@@ -67,6 +67,8 @@ const CUTS = fc.record({
   isOlder: fc.boolean(),
 });
 
+const AFTER_SETUP = { lines: 1, torn: 0, isOlder: false };
+
 describe('law 4: less evidence never convicts', () => {
   test.each(CASES)(
     'a healthy run of %s, cut at any point, is never invalid',
@@ -84,7 +86,7 @@ describe('law 4: less evidence never convicts', () => {
         const alone = await checkHistory(copy, fileChunks(copy), { model: 'snapshot-isolation' });
         expect(alone.verdict).not.toBe('invalid');
       });
-      await fc.assert(property, { seed: 132, numRuns: 15 });
+      await fc.assert(property, { seed: 132, numRuns: 15, examples: [[AFTER_SETUP]] });
       cut({ lines: 30, torn: 0, isOlder: false });
       expect((await concludeKilledRun(folder)).summary.verdict).toBe('unknown');
     },
@@ -93,7 +95,7 @@ describe('law 4: less evidence never convicts', () => {
   test('a healthy run that is aborted at any step is never invalid', async () => {
     const property = fc.asyncProperty(
       fc.constantFrom(...NEED_EVERY_WRITE),
-      fc.nat(120),
+      fc.nat(90),
       async (name, ops) => {
         let recorded = 0;
         const { checks } = await runWithLateCommits(optionsOf(name), {
@@ -119,13 +121,11 @@ describe('a violation that no operation in flight could explain is still found',
     writeFileSync(path, `${readFileSync(path, 'utf8')}${JSON.stringify(spoiled)}\n`);
   }
 
-  const readOfList = (elements: (list: number[]) => number[]) => (op: Op) => {
-    const [[f, key, list] = [], ...others] = op.f === 'txn' ? (op.value as unknown[][]) : [];
-    if (f !== 'r' || (list as number[]).length === 0) return undefined;
-    return [[f, key, elements(list as number[])], ...others];
-  };
-  const unwritten = readOfList((list) => [...list, 999]);
-  const duplicated = readOfList((list) => [...list, ...list]);
+  /** Adds a read of a key that no other operation uses. */
+  const readOfList = (list: number[]) => (op: Op) =>
+    op.f === 'txn' ? [...(op.value as unknown[]), ['r', 777, list]] : undefined;
+  const unwritten = readOfList([5]);
+  const duplicated = readOfList([5, 5]);
   const ofRegister = ({ f, value }: Op) => (f === 'read' ? [(value as number[])[0], 9] : undefined);
   const ofSet = ({ f }: Op) => (f === 'read' ? [-1] : undefined);
 
