@@ -25,7 +25,7 @@ interface Subject {
 export function isSubjectOf(check: RunCheck, subject: Subject, hasRow = true): boolean {
   const { rule, harm, component } = subject;
   if (check.isOfData && hasRow && harmsData(harm)) return true;
-  // The evidence can trace any wrong result to memory control, as it does for a row lost in a spill.
+  // The evidence can trace any wrong result to memory control, such as a row lost in a spill.
   const row = component === 'memory' ? 'memory' : declarationOf(rule)?.row;
   return row === check.name || rule === check.rule?.id;
 }

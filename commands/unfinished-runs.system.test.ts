@@ -67,7 +67,7 @@ test('a violation outside the history survives a full disk', async () => {
   await expectEverywhere(project, 'invalid');
 });
 
-test('a suspended run is in progress; if killed, a rule needs the operations in flight', async () => {
+test('a suspended run is in progress; if killed, a rule needs what was in flight', async () => {
   const project = newProject();
   writeFileSync(join(project, 'steps.mjs'), counterCase({ step: 1 }));
   const run = start(project, 'run', './steps.mjs', ...ENDLESS);

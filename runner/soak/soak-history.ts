@@ -9,6 +9,7 @@ import type { Violation } from '../../rules/violation.ts';
 import { NONE } from '../settings/options.ts';
 import { entryOf } from '../store/signatures/entry.ts';
 import { upgradedSoakSummary } from '../store/upgrade/soak-results.ts';
+import { withRowViolations } from '../store/upgrade/soak-rows.ts';
 import { SOAK_FILES, SoakFolder, type SoakRecord } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
 import { targetOfSoak } from './soak-target.ts';
@@ -102,7 +103,7 @@ export function readSummary(folder: SoakFolder): SoakReport | undefined {
     const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
     const { target = targetOfSoak(folder.record.plan) } = report;
     if (!Array.isArray(report.failures)) return undefined;
-    const upgraded = upgradedSoakSummary({ ...report, target });
+    const upgraded = withRowViolations(upgradedSoakSummary({ ...report, target }));
     return { ...upgraded, failures: upgraded.failures.toSorted(worstFailureFirst) };
   });
 }

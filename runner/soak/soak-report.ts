@@ -100,8 +100,8 @@ export interface SoakReport {
   readonly searched: Searched;
   /** The counters of all seeds, also of those that failed, added up; absent if none has any. */
   readonly counters?: ResultCounters;
-  /** For each row whose subject was violated, the worst violation; absent before 0.9.0. */
-  readonly rowViolations?: RowViolations;
+  /** For each row whose subject was violated, the worst violation. */
+  readonly rowViolations: RowViolations;
   /** Present if a valid seed met the panic of TiDB issue 32624, and expected it. */
   readonly metKnownPanic?: true;
   /** Totals of the seeds that passed, and unexercised checks; absent if no seed recorded them. */

@@ -4,13 +4,7 @@ import type { ResultRow } from '../../checker/run-check.ts';
 import { describeLead } from '../../reports/failures/describe.ts';
 import { countNovelties } from '../../reports/failures/novelty.ts';
 import { KNOWN_ISSUE } from '../../reports/panics.ts';
-import {
-  describeChecks,
-  notCheckedRow,
-  type RowViolations,
-  rowWith,
-  violationsByRow,
-} from '../../reports/result-rows.ts';
+import { describeChecks, notCheckedRow, rowWith } from '../../reports/result-rows.ts';
 import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/target-wording.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
@@ -38,7 +32,7 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
   const expectsOnlyOldPanics = target.startsWith(SIMULATED_TIDB) && expectedViolations.length === 0;
   const { rows, gaps } = describeChecks({
     counters,
-    violations: report.rowViolations ?? inferredRowViolations(report),
+    violations: report.rowViolations,
     expectedPanics: expectsOnlyOldPanics ? SIMULATED_PANICS : undefined,
   });
   return [
@@ -48,22 +42,6 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
     ...undecidedRows(report),
     notCheckedRow(gaps, coverage?.notExercised ?? []),
   ];
-}
-
-/**
- * A summary before 0.9.0 names the case of a seed only in the path of its saved run. A violation
- * without such a path counts for every row that it could concern.
- */
-function inferredRowViolations(report: SoakReport): RowViolations {
-  const { counters, failures, expectedViolations = [] } = report;
-  const { money: _, ...ofOtherCases } = counters ?? {};
-  const all = [...failures.flatMap(({ violations }) => violations), ...expectedViolations];
-  return violationsByRow(
-    all.map((one) => {
-      const [, , name = 'ledger'] = one.runDir?.split(/[/\\]/) ?? [];
-      return { violations: [one], counters: name === 'ledger' ? counters : ofOtherCases };
-    }),
-  );
 }
 
 /** A seed whose worker has died has no counters, and an earlier release left out failed seeds. */

@@ -34,7 +34,7 @@ test('an invocation is on disk whenever a full buffer has written later completi
   await files.close();
 });
 
-test('the log stays small, and keeps an operation that is in flight over many segments', async () => {
+test('the log stays small, and keeps an operation in flight over many segments', async () => {
   const folder = temporaryFolder();
   const files = new HistoryFiles(folder, 1);
   write(files, 2000);

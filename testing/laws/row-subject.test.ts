@@ -2,7 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ResultRow } from '../../checker/run-check.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { rowsOfSoak } from '../../runner/soak/soak-rows.ts';
+import { withRowViolations } from '../../runner/store/upgrade/soak-rows.ts';
 import { sampleSoakReport } from '../samples/sample-soak.ts';
 import { breaksContract, resultsOf, rowsOfSeed, SEEDS } from './generated-rows.ts';
 
@@ -43,7 +45,7 @@ describe('law 3: a row turns red only for its own subject', () => {
       { isLedger: false, panicked: 0, violated },
     ]).map((result) => ({ ...result, runDir: `runs/${result.seed}/bank/20261121T094631Z-2` }));
     const { rowViolations: _, ...older } = sampleSoakReport(results);
-    expect(moneyIn(rowsOfSoak(older))?.verdict).toBe('valid');
+    expect(moneyIn(rowsOfSoak(withRowViolations(older) as SoakReport))?.verdict).toBe('valid');
   });
 
   test("a rule of a user's case named quota is no subject of the row of memory", () => {

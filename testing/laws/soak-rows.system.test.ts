@@ -24,7 +24,7 @@ test('a soak that meets issue 32624 passes, says so first, and fails with the fl
   expect((await soak(project, `${flags} --known-panic=fail`)).exitCode).toBe(1);
 });
 
-test('corrupt data in a seed of generated SQL leaves the money of the ledger conserved', async () => {
+test('corrupt data in a seed of generated SQL leaves the money conserved', async () => {
   const { stdout } = await soak(temporaryFolder(), '--bug client.unknownAsFail --seeds 1..3');
   expect(stdout).toMatch(/^✗ invalid: corrupt data in seed 3/);
   expect(stdout).toMatch(/^money +✓ conserved/m);

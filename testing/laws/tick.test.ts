@@ -33,7 +33,7 @@ function firstLineOf(results: readonly SeedResult[]): string {
 }
 
 describe('law 6: a tick means that the contract held', () => {
-  test('a row of a run or a soak has a tick only without a panic or violation, expected or not', () => {
+  test('a row has a tick only without a panic or violation, expected or not', () => {
     const property = fc.property(SEEDS, (seeds) => {
       const results = resultsOf(seeds);
       expectTicks(rowsOfSoak(sampleSoakReport(results)), results);
