@@ -64,7 +64,7 @@ const LOCK_CHECK = defineCheck(
         }));
       } else collector.inconclusive(`${table} could not be read: ${error}`);
     }
-    return scans.length;
+    return scans.filter(({ error }) => !error || codeOf(error) === ER.RESOLVE_LOCK_TIMEOUT).length;
   },
 );
 
@@ -80,7 +80,7 @@ const INDEX_CHECK = defineCheck(
         }));
       } else collector.inconclusive(`${table} could not be checked: ${error}`);
     }
-    return indexChecks.length;
+    return indexChecks.filter(({ error }) => !error || isIndexMismatch(error)).length;
   },
 );
 
@@ -89,6 +89,13 @@ const REPLICA_CHECK = defineCheck(
   (collector, { stores, atUs }: ServerAudit) => {
     if (typeof stores === 'string') {
       collector.inconclusive(`the replicas could not be compared: ${stores}`);
+      return 0;
+    }
+    const silent = stores.find(({ checksums }) => checksums.size === 0);
+    if (silent !== undefined) {
+      collector.inconclusive(
+        `the replicas could not be compared: ${silent.store} gave no checksum`,
+      );
       return 0;
     }
     for (const [table, first] of stores[0]?.checksums ?? []) {

@@ -231,7 +231,7 @@ describe('what version 0.7.0 has written', () => {
 
   test.each([
     ['bank --read-lock=none --txn-mode=pessimistic --concurrency=8', 'bank.balances: wrong-total'],
-    ['ledger --preset=hot --bug=txn.staleForUpdateTs', 'txn.decision.write-conflict'],
+    ['ledger --preset=hot --bug=tso.windowTooLong', 'tso.window'],
     [
       'memory --bug=mem.cancelUntyped',
       'session panic: untyped cancellation,quota.server-limit.kill: 1105',

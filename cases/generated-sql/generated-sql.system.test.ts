@@ -37,8 +37,22 @@ async function run(settings: Settings, tamper?: (send: Execute, close: () => voi
   const { result, verdict } = await runInMemory(small, drain, undefined, over, 'generated-sql');
   const check = (name: SqlCheck) =>
     result.checks.find((each) => each.name === `generated-sql.${name}`) as CheckResult;
-  return { verdict, check };
+  return { verdict, check, phases: result.phases };
 }
+
+test('the workload goes on after an expected mismatch', async () => {
+  const rules = ['results', 'plans', 'partitions', 'writes', 'contents'];
+  const { verdict, check, phases } = await run({
+    seed: '1',
+    quotaProbe: 'off',
+    runTimeUs: 10_000_000,
+    bugs: ['sql.limitBeforeOrder'],
+    expectedFindings: rules.map((rule) => `generated-sql.${rule}`),
+  });
+  expect(verdict.verdict).toBe('valid');
+  expect(check('results').expected).toHaveLength(1);
+  expect(phases[1]?.untilUs).toBeGreaterThanOrEqual(10_000_000);
+});
 
 describe('a commit whose response is lost', () => {
   const QUICK: Settings = { seed: '1', quotaProbe: 'off' };

@@ -20,7 +20,7 @@
 import { cached } from '../../base/cached.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
-import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
+import { GeneratedSqlChecker, identityOfMismatch } from '../../checker/generated-sql/checks.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import { OVERCOUNT, SCRIPT, type ScriptValue } from '../../checker/generated-sql/records.ts';
 import type { Case, CaseContext } from '../shared/case.ts';
@@ -168,6 +168,8 @@ export class GeneratedSqlCase implements Case {
       choices: new Choices(ctx.rng(`${this.name}-client-${number}`)),
       schedule: this.schedule(ctx),
       found: (failure) => {
+        // The client goes on with new tables, which the mismatch cannot have affected.
+        if (ctx.tolerates?.(identityOfMismatch(failure.mismatch))) return;
         cached(this.failures, failure.mismatch.check, () => [failure, server] as const);
         // The search for findings of the quota contract goes on, on new tables.
         const isRealTidb = server.dialect === 'tidb' && !ctx.isVirtual;

@@ -4,6 +4,7 @@ import type { HistoryChecker } from '../../checker/checker.ts';
 import type { HistorySink } from '../../checker/history.ts';
 import type { SteadyLoad } from '../../checker/recovery/periods.ts';
 import type { CaseKeys } from '../../checker/timestamps/of-run.ts';
+import type { ObservedViolation } from '../../rules/violation.ts';
 import type { ServerAccess } from '../memory/server-access.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './client/deadline.ts';
@@ -39,6 +40,8 @@ export interface CaseContext extends TargetContext {
   rng(label: string): CaseRandom;
   /** Whether the run is being aborted; clients must then start no new operation. */
   stopping(): boolean;
+  /** Whether `expected-findings` accepts a violation, so that the workload should go on. */
+  tolerates?(violation: Pick<ObservedViolation, 'rule' | 'variant'>): boolean;
   /** Prints a line for the person watching the run. */
   log(text: string): void;
 }

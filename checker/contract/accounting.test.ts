@@ -59,14 +59,19 @@ test.each<[string, Partial<ExecutionRecord>]>([
   expect(signaturesOf(seen)).toEqual([signature]);
 });
 
-test('the audit counts the executions whose trackers were read, and is absent without any', () => {
+test('the audit counts the executions whose trackers were read, and is absent in a simulation', () => {
   const { accounting: _, ...simulated } = SPILLED;
   const auditOf = (...records: readonly ExecutionRecord[]) => {
     const contract = new RunContract();
     for (const record of records) contract.observe(record, 0, 1);
     return contract.results().find(({ name }) => name === 'quota.audit');
   };
-  expect(auditOf(simulated, { ...SPILLED, accounting: {} })).toBeUndefined();
+  expect(auditOf(simulated)).toBeUndefined();
+  for (const accounting of [{}, { smallStatement: 'completed', untrackedOperators: [] }] as const)
+    expect(auditOf({ ...SPILLED, accounting })).toMatchObject({
+      examined: 0,
+      note: expect.stringContaining('PROCESSLIST'),
+    });
   expect(auditOf(SPILLED, simulated, SPILLED)).toMatchObject({ verdict: 'valid', examined: 2 });
   expect(auditOf({ ...SPILLED, accounting: { keptMemoryBytes: 1 } })).toMatchObject({
     verdict: 'invalid',

@@ -57,7 +57,7 @@ const EXAMINES = {
   'quota.no-panic': isBreaching,
   'quota.clean-cancel': ({ session, error }) => session !== undefined && error !== undefined,
   'quota.no-leak': isBreaching,
-  'quota.audit': ({ accounting = {} }) => Object.keys(accounting).length > 0,
+  'quota.audit': ({ accounting }) => accounting?.keptMemoryBytes !== undefined,
   'quota.tmp-storage': usesLimitedStorage,
 } as const satisfies Record<string, (record: ExecutionRecord) => boolean>;
 
@@ -93,6 +93,8 @@ const ALL_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
 /** The simulation has checks of its own with these names, so only real servers decide them here. */
 const OF_ACCOUNTING: readonly ContractCheck[] = ['quota.audit', 'quota.tmp-storage'];
 
+const NO_PROCESSLIST = 'the tracked memory of no session could be read from PROCESSLIST';
+
 export const CONTRACT_CHECKS = ALL_CHECKS.filter((check) => !OF_ACCOUNTING.includes(check));
 
 /** How well a run could see the exits of its servers. */
@@ -120,6 +122,8 @@ export class ContractChecker {
   readonly guard = new CheckGuard();
   private readonly examined = new Map<string, number>();
   private readonly skipped = new Map<string, number>();
+  /** Whether the trackers of a real server were to be read, successfully or not. */
+  private isAudited = false;
   /** The first execution of each signature. */
   private readonly firsts = new Map<
     string,
@@ -168,6 +172,7 @@ export class ContractChecker {
       const hasViolation = violations.some(({ rule }) => checkOf(rule) === check);
       const isSkipped = !hasViolation && canSkip(check) && SKIPS[check](record);
       const counts = isSkipped ? this.skipped : this.examined;
+      if (check === 'quota.audit' && record.accounting) this.isAudited = true;
       if (hasViolation || isSkipped || EXAMINES[check](record))
         counts.set(check, (counts.get(check) ?? 0) + 1);
     }
@@ -206,12 +211,15 @@ export class ContractChecker {
       const cause = this.undecided.get(check);
       if (cause !== undefined) collector.inconclusive(cause);
       const isVisible = sources === undefined || noteSources(collector, check, sources);
+      if (check === 'quota.audit' && !this.examined.has(check)) collector.note = NO_PROCESSLIST;
       this.report(collector, check, all);
       return isVisible ? (this.examined.get(check) ?? 0) : 0;
     };
     // Their other sub-rules need the trackers of the simulated cluster.
     const isShown = (check: ContractCheck): boolean =>
-      CONTRACT_CHECKS.includes(check) || this.examined.has(check);
+      CONTRACT_CHECKS.includes(check) ||
+      this.examined.has(check) ||
+      (check === 'quota.audit' && this.isAudited);
     return ALL_CHECKS.filter(isShown)
       .map((check) => runCheck(defineCheck(check, decide), check))
       .map(({ rules: _, ...result }) => result);

@@ -4,7 +4,7 @@
  */
 
 import { say } from '../../rules/message.ts';
-import type { StatedViolation } from '../../rules/violation.ts';
+import type { ObservedViolation, StatedViolation } from '../../rules/violation.ts';
 import { type Check, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import { alarmViolation } from '../contract/alarms.ts';
@@ -112,19 +112,31 @@ function checkOf(check: SqlCheck): Check<Comparisons> {
 
 export const GENERATED_SQL_CHECKS = (Object.keys(WORDING) as SqlCheck[]).map(checkOf);
 
-function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined): StatedViolation {
-  const { check, sql, expected, observed, rows, code } = mismatch;
-  const { violation, compared } = WORDING[check];
-  const lines = script?.lines;
-  const saved = lines ?? script?.unreduced;
+/** The rule that a mismatch violates, and its variant. */
+export function identityOfMismatch(
+  mismatch: Mismatch,
+): Pick<ObservedViolation, 'rule' | 'variant'> {
+  const { check, observed, code } = mismatch;
   const wrong = wrongUnderQuota(mismatch);
   const alarm = alarmViolation({ error: /^error (.*)/s.exec(observed)?.[1] ?? '' });
-  const remark = script && !lines ? '; it did not recur when its statements were repeated' : '';
   return {
-    message: say`${violation}: expected ${{ value: expected }}, got ${{ value: observed }}${remark}`,
+    rule: `generated-sql.${check}`,
     ...(code !== undefined && { variant: String(code) }),
     ...(wrong && variantOf(wrong)),
     ...(alarm && { variant: folderNameOf(signatureOf(alarm)) }),
+  };
+}
+
+function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined): StatedViolation {
+  const { check, sql, expected, observed, rows } = mismatch;
+  const { violation, compared } = WORDING[check];
+  const lines = script?.lines;
+  const saved = lines ?? script?.unreduced;
+  const { variant } = identityOfMismatch(mismatch);
+  const remark = script && !lines ? '; it did not recur when its statements were repeated' : '';
+  return {
+    message: say`${violation}: expected ${{ value: expected }}, got ${{ value: observed }}${remark}`,
+    ...(variant !== undefined && { variant }),
     ops: [op.index],
     evidence: {
       kind: 'symptom',

@@ -55,6 +55,8 @@ export interface RunSummary extends FailureAdvice {
   readonly interrupted?: true;
   /** Present if that interrupt stopped it at once, without the final reads. */
   readonly aborted?: true;
+  /** Present with `expected-findings`. Before 0.9.0, an expected violation could end a run. */
+  readonly continuesAfterExpected?: true;
   /** Wall time that the run took. */
   readonly wallSeconds: number;
   /** Number of simulated events; 0 on real servers. */

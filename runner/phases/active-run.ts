@@ -72,6 +72,7 @@ export class ActiveRun {
   private stopped = false;
   private deadline: Deadline | undefined = undefined;
   earlyEnd: EarlyEnd | undefined = undefined;
+  unusedUs = 0;
   violation: ObservedViolation | undefined = undefined;
   /** Why the invariants have failed themselves, if they have. */
   private checkerFailure: string | undefined = undefined;
@@ -103,6 +104,7 @@ export class ActiveRun {
       plan: generated === undefined ? plan : { faults: generated },
       faults,
       endedEarly: this.earlyEnd,
+      unusedUs: this.unusedUs,
       ...ofTarget,
       waits: this.waits,
       recovery: this.checker.recovery?.periods.judged,
@@ -261,7 +263,8 @@ export class ActiveRun {
   }
 
   private makeContext(): CaseContext {
-    const { cluster, observer, random, source, context } = this.input;
+    const { cluster, observer, random, source, context, expectedFindings = [] } = this.input;
+    const tolerated = this.input.stopsAtExpected ? [] : expectedFindings;
     return {
       ...context,
       source,
@@ -283,6 +286,7 @@ export class ActiveRun {
       schedule: this.input.rate && new SharedSchedule(this.input.rate, () => cluster.nowUs()),
       loadListener: () => this.checker.recovery,
       rng: random,
+      tolerates: matcherOf(tolerated),
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.
       stopping: () => this.stopped,

@@ -51,7 +51,9 @@ export function withExpected(check: CheckResult, added: readonly ExpectedViolati
 }
 
 /** Tells whether the list accepts a violation. A defect can cause one at every event. */
-export function matcherOf(list: readonly string[] = []): (violation: ObservedViolation) => boolean {
+export function matcherOf(
+  list: readonly string[] = [],
+): (violation: Pick<ObservedViolation, 'rule' | 'variant'>) => boolean {
   const known = new Map<string, boolean>();
   return (violation) =>
     cached(known, keyOf(violation), () => {

@@ -79,7 +79,7 @@ export interface PhasesInput {
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
   readonly expectsKnownPanic?: boolean;
   readonly expectedFindings?: readonly string[] | undefined;
-  /** An expected violation of an invariant ends the run too, as it did before 0.9.0. */
+  /** An expected violation ends the workload like any other, as it did before 0.9.0. */
   readonly stopsAtExpected?: boolean;
 }
 
@@ -167,6 +167,8 @@ export interface PhasesResult {
   readonly plan: FaultPlan;
   readonly faults: readonly FaultRecord[];
   readonly endedEarly?: EarlyEnd | undefined;
+  /** The time that was left until its deadline when the workload returned. */
+  readonly unusedUs?: number;
   /** Only on real servers: the simulated cluster has no unplanned outages. */
   readonly outages?: readonly Outage[];
   readonly waits?: Waits;

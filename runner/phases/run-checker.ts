@@ -22,10 +22,10 @@ import { checkOf } from '../../rules/catalogue/index.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
 import { entryOf, isListed } from '../store/signatures/entry.ts';
 import { identify } from '../store/signatures/signature.ts';
-import { shortfallOf } from './early-end.ts';
 import { acceptExpected, hasExpected, markCutShort, withExpected } from './expected-violations.ts';
 import type { PhasesInput, PhasesResult } from './input-and-result.ts';
 import type { RecoveryWatch } from './recovery-watch.ts';
+import { withMissingWork } from './work-done.ts';
 
 /** How a run ended. */
 export interface PhasesEnd {
@@ -147,12 +147,7 @@ export abstract class RunChecker {
 
   /** A run that covered less than was planned is not complete, whatever the other checks say. */
   protected decided(result: PhasesResult): PhasesResult {
-    const [complete, ...others] = result.checks;
-    const cause = result.endedEarly && shortfallOf(result.endedEarly, others);
-    const checks: readonly CheckResult[] =
-      cause === undefined || complete?.verdict !== 'valid'
-        ? result.checks
-        : [{ ...complete, verdict: 'unknown', cause }, ...others];
+    const checks = withMissingWork(result, this.input);
     return { ...result, checks, unexpected: this.unexpectedIn(checks) };
   }
 

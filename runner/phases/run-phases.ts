@@ -41,6 +41,7 @@ async function allPhases(run: ActiveRun): Promise<PhaseEnding> {
   const safety = await run.phase('safety', runTimeUs, () => workload.run(context, deadline));
   run.checker.recovery?.endSafety(run.earlyEnd === undefined);
   if (safety.why !== undefined) return safety;
+  run.unusedUs = Math.max(0, deadline.atUs - input.cluster.nowUs());
 
   injector.healAll();
   return run.phase('liveness', tsoWaitUs(target), async () => {

@@ -12,6 +12,8 @@ export interface ReportInput {
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
   readonly result: PhasesResult;
+  /** Whether it is the replay of a run that followed the rules before 0.9.0; see `PhasesInput`. */
+  readonly stopsAtExpected?: boolean;
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
   readonly versions: RunReport['versions'];

@@ -3,7 +3,6 @@ import { ifPossible } from '../../base/if-possible.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
@@ -122,8 +121,13 @@ async function replayTrace(
   const change =
     history.difference ||
     (hasDiverged ? describeDivergence(folder.readCheckpoints(), input.cluster.checkpoints) : '');
-  const wasUndecided =
-    wasExcused(original) || (saved.state !== 'finished' && saved.verdict === 'unknown');
+  // Releases before 0.9.0 called a run valid that an expected violation had cut short.
+  const wasExcused =
+    input.stopsAtExpected &&
+    original.verdict === 'valid' &&
+    verdict === 'unknown' &&
+    result.checks.some(({ isCutShort }) => isCutShort);
+  const wasUndecided = wasExcused || (saved.state !== 'finished' && saved.verdict === 'unknown');
   const same = change === '' && (reproduced || wasUndecided);
   const hint = isForeign(saved.options.case) ? `; ${NOT_BY_SEED}` : '';
   const difference = same ? '' : (change || 'the same history gets another result') + hint;
@@ -192,8 +196,10 @@ async function repeat(saved: SavedRun, { history, progress, files, stopping }: R
     stopping: () => (isAborted && reachedUs >= untilUs) || stopping(),
   };
   const { options, kind } = await loadDefinitions(saved.options);
-  const stopsAtExpected = hasStoppedAtExpected(saved.summary);
-  const input = { ...assemble(options, observer, drain, kind), stopsAtExpected };
+  const input = {
+    ...assemble(options, observer, drain, kind),
+    stopsAtExpected: stopsAtExpected(saved),
+  };
   const result = await runPhasesOnNode(input, { stopReason: stopReasonOf(saved.summary) });
   await history.close();
   progress.done();
@@ -201,17 +207,9 @@ async function repeat(saved: SavedRun, { history, progress, files, stopping }: R
   return { hash, events, input, result };
 }
 
-/** Before 0.9.0, a run that an expected violation had cut short was valid. */
-function wasExcused({ verdict, checks }: RunSummary): boolean {
-  return verdict === 'valid' && checks.some(({ isCutShort }) => isCutShort);
-}
-
-/** Those releases also ended a run at any expected invariant, so its trace ends there. */
-function hasStoppedAtExpected({ checks }: RunSummary): boolean {
-  return checks.some(
-    ({ name, verdict, isCutShort }) =>
-      name === COMPLETE_CHECK.name && isCutShort && verdict === 'valid',
-  );
+/** Before 0.9.0, an expected violation could end a run, whose trace therefore ends there too. */
+function stopsAtExpected({ options, summary }: SavedRun): boolean {
+  return options.expectedFindings !== undefined && summary.continuesAfterExpected !== true;
 }
 
 function warningsOf(then: { readonly wavetank: string; readonly node: string }): string[] {

@@ -44,6 +44,7 @@ export class ReplayedFiles {
       logs: observer.logs,
       case: input.case,
       version: input.version,
+      stopsAtExpected: input.stopsAtExpected === true,
       versions: record.versions,
       wallSeconds: (performance.now() - this.startedMs) / 1000,
       peakMemoryBytes: observer.peakMemoryBytes(),

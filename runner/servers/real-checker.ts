@@ -128,9 +128,16 @@ export class RealChecker extends RunChecker {
   private serverChecks(uptime: Uptime | undefined): CheckResult[] {
     const results = [
       uptime && this.contract.uptimeResult(uptime),
-      this.world.contract && this.contract.alarmResult(this.world.nodes().length),
+      this.world.contract && this.contract.alarmResult(this.seenServers()),
     ];
     return results.filter((result) => result !== undefined);
+  }
+
+  /** The alarms of a TiDB are also in its responses, but those of other servers only in a log. */
+  private seenServers(): number {
+    const logged = new Set(this.world.servers.logs?.map(({ node }) => node));
+    return this.world.nodes().filter(({ name, kind }) => kind === 'tidb' || logged.has(name))
+      .length;
   }
 
   private quotaChecks(): CheckResult[] {

@@ -7,6 +7,7 @@ import type { FailureAdvice } from '../../../reports/model/run-summary.ts';
 import { harmsData } from '../../../rules/harm.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { acceptableOf } from '../acceptable.ts';
+import { withoutVerdict } from '../signatures/violations.ts';
 import { countersIn, withRowCounts } from './counters.ts';
 import { expectedViolationsIn, type StoredFailure, violationsIn } from './violations.ts';
 
@@ -19,6 +20,18 @@ interface StoredSeed extends StoredFailure, FailureAdvice {
 }
 
 export function upgradedSeed<Seed extends StoredSeed>(stored: Seed): Seed {
+  return unknownIfCutShort(withViolations(stored));
+}
+
+/** Before 0.9.0, a seed that an expected violation had cut short was valid. */
+function unknownIfCutShort<Seed extends StoredSeed>(seed: Seed): Seed {
+  if (seed.verdict !== 'valid' || !seed.isCutShort) return seed;
+  const [check, cause] = ['run.complete', 'an expected violation kept the run from finishing'];
+  const violations = [withoutVerdict(check, cause), ...(seed.violations ?? [])];
+  return { ...seed, outcome: 'unknown', verdict: 'unknown', check, cause, violations };
+}
+
+function withViolations<Seed extends StoredSeed>(stored: Seed): Seed {
   if (stored.violations !== undefined || stored.counters !== undefined) return stored;
   const { headline, coverage, verdict, isCutShort } = stored;
   // The earliest releases stored no signature. Their headline, if they had one, names the rule.

@@ -303,6 +303,7 @@ export class ServerMonitor<Origin> {
         : '--tmp-storage-path';
       return { state: 'not given', remark: `run this on the server's machine, with ${flag}` };
     }
+    if (spills.gap !== undefined) return sourceOf(spills.gap);
     if (spills.belongsTo(tmpStoragePath)) return sourceOf(this.caveats.tmpStorage);
     if (!hasSpilled)
       return { state: 'not given', remark: 'no execution was seen to write a temporary file' };

@@ -35,3 +35,12 @@ test('a path with no storage, or with that of two servers, is refused', () => {
   for (const address of ['a', 'b']) storageIn('two', address);
   expect(() => new SpillWatch(join(root, 'two'))).toThrow('are of different servers');
 });
+
+test('a folder that can no longer be listed is a gap, not a folder without files', () => {
+  const watch = new SpillWatch(storageIn('replaced'));
+  rmSync(watch.folder, { recursive: true });
+  expect([watch.files(), watch.gap]).toEqual([[], undefined]);
+  writeFileSync(watch.folder, '');
+  watch.files();
+  expect(watch.gap).toContain('could not be listed');
+});

@@ -11,6 +11,8 @@ const APPENDED_LEVELS = 3;
 /** Lists the files in a server's temporary storage. */
 export class SpillWatch {
   readonly folder: string;
+  /** Why leaked files may have been missed. */
+  gap: string | undefined = undefined;
   private readonly modifiedMs: number | undefined;
 
   /** Throws a `UsageError` unless the path leads to exactly one folder that a TiDB spills to. */
@@ -31,7 +33,15 @@ export class SpillWatch {
   }
 
   files(): string[] {
-    return entriesOf(this.folder).flatMap((entry) => (entry.isFile() ? entry.name : []));
+    try {
+      const entries = readdirSync(this.folder, { withFileTypes: true });
+      return entries.flatMap((entry) => (entry.isFile() ? entry.name : []));
+    } catch (error) {
+      // A folder that is gone has no files.
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== 'ENOENT') this.gap ??= `${this.folder} could not be listed: ${code}`;
+      return [];
+    }
   }
 
   /** Whether it is the server's folder: the server names it, or it has changed since. */

@@ -15,13 +15,14 @@ type Figures = readonly number[];
 
 /** The columns are unsigned, so a tracker below zero shows as a huge number. */
 function signed(value: Datum): number {
-  return Number(BigInt.asIntN(64, BigInt(String(value ?? 0))));
+  return Number(BigInt.asIntN(64, BigInt(String(value))));
 }
 
-/** Undefined if the query fails, as on a release without those columns, or has no row. */
+/** Undefined if the query fails, as on a release without those columns, or has no figures. */
 async function figuresOf(session: Session, sql: string): Promise<Figures | undefined> {
   const result = await session.execute(sql).catch(ignoreFailure);
-  return result?.rows[0]?.map(signed);
+  const row = result?.rows[0];
+  return row?.includes(null) ? undefined : row?.map(signed);
 }
 
 /**

@@ -1,0 +1,27 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
+
+/** Release 0.8.0 saved it as valid, although `tso.window` had ended it during its setup. */
+const STORED = fileURLToPath(new URL('testdata/cut-short-by-0.8.0', import.meta.url));
+
+test('a run that an expected invariant ended in 0.8.0 repeats its trace, and is now unknown', async () => {
+  const { exitCode, stdout } = await wavetankIn(temporaryFolder(), 'replay', STORED, '--json');
+  expect(exitCode).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({
+    same: true,
+    hash: '5989cde209b231e4',
+    verdict: 'unknown',
+    outcome: expect.stringContaining('stopped by an expected violation of tso.window'),
+  });
+});
+
+test('a run that went on after an expected invariant repeats its whole trace', async () => {
+  const folder = temporaryFolder();
+  const run = 'run ledger --preset=hot --run-time=1s --concurrency=2 --nemesis=none --seed=1';
+  const flags = ['--bug=tso.windowTooLong', '--expected-findings=tso.window'];
+  await wavetankIn(folder, ...run.split(' '), ...flags);
+  const { stdout } = await wavetankIn(folder, 'replay', 'last', '--json');
+  expect(JSON.parse(stdout)).toMatchObject({ same: true, verdict: 'valid' });
+});
