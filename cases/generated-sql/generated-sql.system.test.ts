@@ -41,13 +41,12 @@ async function run(settings: Settings, tamper?: (send: Execute, close: () => voi
 }
 
 test('the workload goes on after an expected mismatch', async () => {
-  const rules = ['results', 'plans', 'partitions', 'writes', 'contents'];
   const { verdict, check, phases } = await run({
     seed: '1',
     quotaProbe: 'off',
     runTimeUs: 10_000_000,
     bugs: ['sql.limitBeforeOrder'],
-    expectedFindings: rules.map((rule) => `generated-sql.${rule}`),
+    expectedFindings: ['generated-sql.results', 'generated-sql.contents', 'state.locks.selected'],
   });
   expect(verdict.verdict).toBe('valid');
   expect(check('results').expected).toHaveLength(1);
