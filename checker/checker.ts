@@ -121,13 +121,14 @@ export interface Verdict {
 type Ranked = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs' | 'evidence'>;
 
 /**
- * Combines results into one verdict. Among equally bad results, the earliest violation decides,
- * then a cause before a symptom, and then the order of the list. An empty list is `unknown`: a run
- * that checked nothing proves nothing.
+ * Combines results into one verdict. Its cause is where the evidence begins: the earliest
+ * violation, then a cause before a symptom, and then the first in the list. This does not rank
+ * failures, so a run passes only the checks of its worst one (`runner/phases/worst-failure.ts`).
+ * An empty list is `unknown`: a run that checked nothing proves nothing.
  */
 export function compose(results: readonly Ranked[]): Verdict {
   if (results.length === 0) return { verdict: 'unknown', cause: 'nothing was checked', check: '' };
-  const deciding = results.reduce((first, next) => (takesPrecedence(next, first) ? next : first));
+  const deciding = results.reduce((first, next) => (beginsEvidence(next, first) ? next : first));
   if (deciding.verdict === 'valid') return { verdict: 'valid', cause: '', check: '' };
   return { verdict: deciding.verdict, cause: deciding.cause, check: deciding.name };
 }
@@ -145,7 +146,7 @@ function storedKeysOf({ evidence }: Ranked): number {
   return evidence?.servers?.keys.length ?? -1;
 }
 
-function takesPrecedence(a: Ranked, b: Ranked): boolean {
+function beginsEvidence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
   // Real servers have no replay, so only the evidence that was collected can show the cause.
   if (a.evidence?.servers || b.evidence?.servers) return storedKeysOf(a) > storedKeysOf(b);

@@ -5,6 +5,7 @@ import type { PlannedFault } from '../nemesis/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { UNWATCHED } from '../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../runner/phases/run-phases-on-node.ts';
+import { checksOfWorstFailure } from '../runner/phases/worst-failure.ts';
 import { drain } from '../runner/run/drain.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
@@ -80,7 +81,7 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
   };
   const input = assemble(options, observer, drain, kind);
   const { checks, hash } = await runPhasesOnNode(input);
-  const { verdict, cause } = compose(checks);
+  const { verdict, cause } = compose(checksOfWorstFailure(checks));
   return { verdict, cause, checks, history, plan: input.plan.faults, seed: options.seed, hash };
 }
 
@@ -91,7 +92,7 @@ export async function run(request: RunRequest = {}): Promise<Kept> {
   const { summary, checks } = await runAndKeep({ ...resolved, stopping, progress: SILENT });
   for (const warning of summary.warnings ?? []) process.emitWarning(warning, 'WavetankWarning');
   addToIndex(resolved.out, summary.runDir, SILENT.say);
-  const { cause } = compose(checks);
   const { verdict, seed, hash, runDir: folder, report } = summary;
+  const cause = verdict === 'valid' ? '' : summary.cause;
   return { verdict, cause, checks, seed, hash, folder, report };
 }

@@ -68,6 +68,8 @@ test('the history ends with the latest soak, even if that saved no run', () => {
     ...totals,
     harms: [],
     failures: [],
+    earlierSoaks: 0,
+    links: {},
   };
   expect(causesOf([failure], [soak])[0]?.daily.slice(-3)).toEqual([1, 0, 0]);
 });

@@ -1,10 +1,11 @@
 /** The failures of a store by cause, for its index. */
+import type { Violation, ViolationGroup } from '../rules/violation.ts';
 import { causeKeyOf } from './failures/cause-key.ts';
-import { type GroupedFailure, groupFailures } from './failures/group.ts';
-import { KnownCauses } from './failures/novelty.ts';
+import { groupFailures } from './failures/group.ts';
+import { describeNovelty, KnownFailures } from './failures/novelty.ts';
 import { harmsOf, worstFailureFirst } from './failures/rank.ts';
 import { latestOf } from './latest.ts';
-import type { HarmSummary, KnownSince, ShownFailure } from './model/failure-group.ts';
+import type { FailureGroup, HarmSummary, KnownSince } from './model/failure-group.ts';
 import type { IndexedRun, IndexedSoak } from './model/store-index.ts';
 
 /** A saved run, or the seeds of a failure of which the store has only a soak's summary. */
@@ -41,18 +42,20 @@ const DAY_MS = 86_400_000;
 export function causesOf(runs: readonly IndexedRun[], soaks: readonly IndexedSoak[] = []): Cause[] {
   const all = [...runs.flatMap(savedFailure), ...soaks.flatMap(unsavedFailures)];
   all.sort((a, b) => Number(a.startedAt < b.startedAt) - Number(a.startedAt > b.startedAt));
-  const lastNight = latestOf({ runs, soaks })?.failures ?? [];
-  const fresh = new KnownCauses<{ readonly startedAt: string }>();
+  const { failures: lastNight = [], earlierSoaks = 0 } = latestOf({ runs, soaks }) ?? {};
+  const fresh = new KnownFailures<{ readonly startedAt: string }>();
   for (const { violations, knownSince } of lastNight)
     if (knownSince === undefined) fresh.add(violations.slice(0, 1), { startedAt: '' });
+  const runOf = new Map(all.flatMap((run) => (run.violations ?? []).map((one) => [one, run])));
   // A soak in which every seed passed saves no run, but its day still belongs to the history.
   const lastDay = Math.max(...[...runs.slice(0, 1), ...soaks.slice(0, 1)].map(dayOf));
   // A seeded defect explains no failure of a run that lacks it.
   const causes = [true, false].flatMap((isSeeded) => {
     const alike = all.filter((one) => hasSeededFailure(one) === isSeeded);
     const ofNight = lastNight.filter((one) => (one.seededDefects !== undefined) === isSeeded);
-    return groupFailures(alike, (violation) => !fresh.mayInclude(violation)).map((failure) =>
-      causeOf(failure, ofNight, lastDay),
+    const violations = alike.map((run) => run.violations ?? []);
+    return groupFailures(violations, ([cause]) => !fresh.mayIncludeCause(cause)).map((failure) =>
+      causeOf(failure, { runOf, ofNight, earlierSoaks, lastDay }),
     );
   });
   return causes.sort(worstFailureFirst);
@@ -68,7 +71,7 @@ function savedFailure(saved: IndexedRun): FailedRuns[] {
 
 function unsavedFailures({ failures, startedAt, commit = '' }: IndexedSoak): FailedRuns[] {
   return failures
-    .filter(({ isSaved }) => !isSaved)
+    .filter(({ runDir }) => runDir === '')
     .map(({ verdict, violations, count, seededDefects }) => ({
       verdict,
       violations,
@@ -79,12 +82,20 @@ function unsavedFailures({ failures, startedAt, commit = '' }: IndexedSoak): Fai
     }));
 }
 
+/** What the index knows beside the violations of one failure. */
+interface History {
+  readonly runOf: ReadonlyMap<Violation, FailedRuns>;
+  /** The failures of the last night, and the number of soaks with which they were compared. */
+  readonly ofNight: readonly FailureGroup[];
+  readonly earlierSoaks: number;
+  readonly lastDay: number;
+}
+
 function causeOf(
-  failure: GroupedFailure<FailedRuns>,
-  lastNight: readonly ShownFailure[],
-  lastDay: number,
+  failure: ViolationGroup,
+  { runOf, ofNight, earlierSoaks, lastDay }: History,
 ): Cause {
-  const alike = [...new Set(failure.map(({ run }) => run))].sort(
+  const alike = [...new Set(failure.flatMap((one) => runOf.get(one) ?? []))].sort(
     (a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt),
   );
   const runsOn = (day: number): number =>
@@ -92,18 +103,20 @@ function causeOf(
   const [latest, first] = [alike[0], alike.at(-1)] as [FailedRuns, FailedRuns];
   const saved = alike.flatMap((one) => one.saved ?? []);
   const [smallest] = saved.toSorted((a, b) => a.simulatedSeconds - b.simulatedSeconds);
-  const shown = failure.find(({ run }) => (smallest ? run.saved === smallest : run === latest));
-  const keys = new Set(failure.map(({ cause }) => causeKeyOf(cause)));
-  const ofNight = lastNight.find(({ violations: [one] }) => one && keys.has(causeKeyOf(one)));
-  const knownSince = ofNight?.novelty ? ofNight.knownSince : first;
+  const shownRun = alike.find((run) => (smallest ? run.saved === smallest : run === latest));
+  const shown = failure.find((one) => runOf.get(one) === shownRun) ?? failure[0];
+  const keys = new Set(failure.map(causeKeyOf));
+  const lastNight = ofNight.find(({ violations: [one] }) => one && keys.has(causeKeyOf(one)));
+  const novelty = lastNight ? describeNovelty(lastNight.knownSince, earlierSoaks) : '';
+  const knownSince = novelty ? lastNight?.knownSince : first;
   return {
-    sentence: (shown ?? failure[0]).cause.cause,
-    harms: harmsOf(failure.flatMap(({ violations }) => violations)),
+    sentence: shown.cause,
+    harms: harmsOf([failure]),
     latest,
     smallest,
     first,
     count: saved.length,
-    novelty: ofNight?.novelty ?? '',
+    novelty,
     ...(knownSince && { knownSince }),
     daily: Array.from({ length: DAYS }, (_, at) => runsOn(lastDay - (DAYS - 1) + at)),
   };

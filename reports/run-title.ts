@@ -2,8 +2,7 @@
 import { groupBy } from '../base/group-by.ts';
 import { describeHarm } from '../rules/harm.ts';
 import { describeLead, leadingHarms } from './failures/describe.ts';
-import { groupFailures } from './failures/group.ts';
-import { harmsOf } from './failures/rank.ts';
+import { failuresOfRun, harmsOfRun } from './failures/of-run.ts';
 import type { RunSummary } from './model/run-summary.ts';
 import { hasMetKnownPanic, KNOWN_ISSUE } from './panics.ts';
 import { targetName } from './target-name.ts';
@@ -11,29 +10,22 @@ import { joined } from './text/terminal.ts';
 
 /** `lost data; ledger on simulated TiDB v8.5.0, seed 7`. It follows the verdict. */
 export function titleOfRun(summary: RunSummary, target = targetName(summary)): string {
-  const lead = describeLead(harmsOf(summary.violations ?? []));
+  const lead = describeLead(harmsOfRun(summary.violations ?? []));
   const panic = hasMetKnownPanic(summary) && KNOWN_ISSUE.met;
   return joined([lead, panic, `${summary.case} on ${target}, seed ${summary.seed}`], '; ');
 }
 
-/** A harm that the headline does not state, in one sentence. */
-export interface HarmLine {
-  /** `lost data`. */
-  readonly harm: string;
-  readonly sentence: string;
-}
-
 export interface RunLead {
-  /** The worst harms, unless the headline is about them. */
-  readonly harms: readonly HarmLine[];
+  /** The worst harms, each in words and with its sentence, unless the headline is about them. */
+  readonly harms: readonly { readonly harm: string; readonly sentence: string }[];
   /** What the headline is to those harms; empty without any. */
   readonly relation: '' | 'Probable cause' | 'First violation';
 }
 
-/** The headline is the earliest violation, or its cause. A later one may have done more harm. */
+/** The evidence begins at the first violation of the worst failure. A later one may be worse. */
 export function leadOfRun({ violations = [], headline }: RunSummary): RunLead {
   const stated = headline && (violations.find(({ isTraced }) => isTraced) ?? violations[0]);
-  const worse = leadingHarms(harmsOf(violations)).filter(
+  const worse = leadingHarms(harmsOfRun(violations)).filter(
     ({ harm, isExpected }) => isExpected || harm !== stated?.harm,
   );
   const harms = worse.map(({ harm, isExpected, cause }) => ({
@@ -41,10 +33,9 @@ export function leadOfRun({ violations = [], headline }: RunSummary): RunLead {
     sentence: cause,
   }));
   if (stated === undefined || harms.length === 0) return { harms, relation: '' };
-  const isCause = groupFailures([{ violations }])
-    .flat()
-    .filter((own) => own.cause === stated || (stated.isTraced && own.violations.includes(stated)))
-    .some((own) => own.violations.some(({ cause }) => cause === worse.at(-1)?.cause));
+  const isCause = failuresOfRun(violations)
+    .filter((own) => own[0] === stated || (stated.isTraced && own.includes(stated)))
+    .some((own) => own.some(({ cause }) => cause === worse.at(-1)?.cause));
   return { harms, relation: isCause ? 'Probable cause' : 'First violation' };
 }
 
@@ -52,7 +43,7 @@ export function leadOfRun({ violations = [], headline }: RunSummary): RunLead {
 export function describeAllHarms({ violations = [] }: RunSummary): string {
   const failing = violations.filter(({ isExpected, harm }) => !isExpected && harm !== undefined);
   if (groupBy(failing, ({ rule }) => rule).size < 2) return '';
-  const harms = harmsOf(failing).map(
+  const harms = harmsOfRun(failing).map(
     ({ harm, rules }) => `${describeHarm(harm)} (${listRules(rules)})`,
   );
   return `All violations: ${harms.join(', ')}.`;

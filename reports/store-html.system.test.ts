@@ -68,7 +68,6 @@ const SOAK: IndexedSoak = {
       outcome: 'invalid',
       verdict: 'invalid',
       signature: 'x: y',
-      novelty: 'new',
       check: 'x',
       cause: HOSTILE,
       harms: [{ harm: 'leak', rule: 'x', cause: `${HOSTILE}!`, count: 1, rules: ['x'] }],
@@ -76,11 +75,11 @@ const SOAK: IndexedSoak = {
       count: 3,
       seeds: ['17'],
       runDir: 'runs/17',
-      isSaved: true,
       command: 'npx wavetank run ledger --seed=17',
-      links: { 17: 'soak/x/runs/17/report.html' },
     },
   ],
+  earlierSoaks: 1,
+  links: { 17: 'soak/x/runs/17/report.html' },
 };
 
 const INDEX: StoreIndex = {

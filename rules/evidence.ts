@@ -76,6 +76,13 @@ export interface InvolvedTransaction {
   readonly op?: number;
 }
 
+/** Whether the evidence of two violations names the same transaction. */
+export function shareTransaction(a: Evidence | undefined, b: Evidence | undefined): boolean {
+  const isSame = (x: InvolvedTransaction, y: InvolvedTransaction): boolean =>
+    (x.op !== undefined && x.op === y.op) || (x.startTs !== undefined && x.startTs === y.startTs);
+  return a?.transactions?.some((x) => b?.transactions?.some((y) => isSame(x, y))) === true;
+}
+
 /** A statement of a violation. */
 export interface InvolvedStatement {
   /** Its text. */

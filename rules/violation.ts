@@ -55,11 +55,16 @@ export interface Violation extends ViolationIdentity {
   readonly isExpected?: true;
   /** Present if the replay of the run has traced the first violation to this one. */
   readonly isTraced?: true;
+  /** Of damaged data: the signature of another violation whose evidence has the same transaction. */
+  readonly linkedTo?: string;
   /** Its seed. Absent in a single run, and if an earlier release did not record it. */
   readonly seed?: string;
   /** The run folder of that seed, relative to the soak folder; empty if it was not saved. */
   readonly runDir?: string;
 }
+
+/** A failure: the violations that one defect appears to have caused, starting with the closest. */
+export type ViolationGroup = readonly [cause: Violation, ...Violation[]];
 
 /** Time of a violation that has none, such as a difference found after the run. */
 export const NO_TIME = Number.POSITIVE_INFINITY;

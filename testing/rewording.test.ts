@@ -7,7 +7,7 @@ import { MUTANT_RECIPES } from '../commands/mutants/mutant-recipes.ts';
 import { drawScene } from '../reports/drawing/timeline-lanes.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { renderCause } from '../rules/render.ts';
-import { decidingFailure, failuresIn, findFailure } from '../runner/run/failed-check.ts';
+import { failuresIn, findFailure, headlineCheck } from '../runner/run/failed-check.ts';
 import { signaturesOf } from '../runner/store/json-fields.ts';
 import { invalid } from './check-results.ts';
 import { QUICK_DEFECTS } from './defect-evidence.ts';
@@ -36,7 +36,7 @@ function conclusionsOf(report: RunReport) {
   return {
     violated: headline?.violated,
     soak: signaturesOf(summary.violations),
-    shrink: [decidingFailure(summary), failuresIn(report.checks as CheckResult[], 0)],
+    shrink: [headlineCheck(summary), failuresIn(report.checks as CheckResult[], 0)],
     leaders: first?.scene && drawScene(first.scene, report, first.atUs).lanes,
     diagram: sequence,
   };
@@ -71,6 +71,6 @@ test('a smaller run that violates another sub-rule is another failure', () => {
   };
   expect([conflict, ttl].map((run) => run && findFailure(failedCheck, run))).toEqual([
     undefined,
-    failedCheck,
+    { ...failedCheck, harm: 'broken rule' },
   ]);
 });

@@ -2,8 +2,9 @@ import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { describeTrend } from '../../reports/comparison/trend-words.ts';
 import { describeExtent, evidenceOfHarm, leadingHarms } from '../../reports/failures/describe.ts';
+import { describeNovelty } from '../../reports/failures/novelty.ts';
 import { type LatestResults, latestOf, titleOf } from '../../reports/latest.ts';
-import type { IndexedFailure } from '../../reports/model/store-index.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { joined, oneLine, shortened } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
 import { lockState } from '../../runner/soak/folder-lock.ts';
@@ -39,8 +40,9 @@ function trendLine(out: string, { results }: LatestResults): string {
   return `trend: ${shortened(describeTrend(trends, soaks), TREND_CHARS)}`;
 }
 
-function overviewOf({ verdict, lead, harms, failures, results }: LatestResults): string {
-  const named = failures.slice(0, FAILURES_SHOWN).flatMap(linesOfFailure);
+function overviewOf(night: LatestResults): string {
+  const { verdict, lead, harms, failures, results } = night;
+  const named = failures.slice(0, FAILURES_SHOWN).flatMap((one) => linesOfFailure(one, night));
   const hidden = failures.length - FAILURES_SHOWN;
   const seen = new Set(failures.flatMap(({ signature, also = [] }) => [signature, ...also]));
   const notSeen = results
@@ -61,8 +63,9 @@ function overviewOf({ verdict, lead, harms, failures, results }: LatestResults):
   return lines.map((line) => oneLine(line)).join('\n');
 }
 
-function linesOfFailure(failure: IndexedFailure): string[] {
-  const { novelty, seeds, check, cause, harms } = failure;
+function linesOfFailure(failure: FailureGroup, { earlierSoaks }: LatestResults): string[] {
+  const { knownSince, seeds, check, cause, harms } = failure;
+  const novelty = describeNovelty(knownSince, earlierSoaks);
   return [
     `${joined([novelty, `seed ${seeds[0]}`], ', ')}: ${shortened(`${check}: ${cause}`)}`,
     ...harms.map(

@@ -30,7 +30,9 @@ export function readSoak(folder: SoakFolder): {
   const results = sortBySeed(peekResultsLog(folder.file(SOAK_FILES.results)));
   if (lock === 'free' && summary !== undefined) {
     // The summary of an earlier release does not say which seed had a harm, but its log does.
-    const harms = results.length > 0 ? harmsOf(violationsOfSeeds(results)) : summary.harms;
+    const named = summary.failures.map(({ violations }) => violations.filter(({ seed }) => seed));
+    const harms =
+      results.length > 0 ? harmsOf([...named, violationsOfSeeds(results)]) : summary.harms;
     return { state: 'ended', results, report: { ...inFolder(summary, folder.path), index, harms } };
   }
   const state = lock === 'held' ? 'running' : 'killed';

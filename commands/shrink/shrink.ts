@@ -5,7 +5,7 @@ import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-repor
 import { actingTimes } from '../../reports/text/plan-outcome.ts';
 import { pageOf, render } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
-import { decidingFailure } from '../../runner/run/failed-check.ts';
+import { headlineCheck, withAnyHarm } from '../../runner/run/failed-check.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -44,7 +44,7 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  *                    └──────────────────────────────────┘                             a table
  * ```
  *
- * 1. The run is cut off just after its first violation, so that all later trials are short.
+ * 1. The run is truncated just after the violation of its headline, so that later trials are short.
  *    If that comes after more than ten virtual minutes, the last round of faults is tried alone
  *    first (`around-violation.ts`), and for a quota check a lower quota (`lower-quota.ts`).
  *    Then `fewer-faults.ts` removes the faults that have not acted, and large groups of others.
@@ -57,7 +57,7 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
  *    thresholds of the faults' parameters.
  *
- * Only a run with the same failure counts as failing: see `runner/run/failed-check.ts`.
+ * Only a run with the same headline counts as failing: see `runner/run/failed-check.ts`.
  */
 
 /** Shares of the budget after which reduction ends, and after which the table is started. */
@@ -218,14 +218,15 @@ interface SavedFailure {
 async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const stored = await readStoredRun(folder);
   const { options, summary, traceChange } = stored;
-  const failedCheck = summary && decidingFailure(summary);
-  if (summary === undefined || failedCheck === undefined) {
+  const headline = summary && headlineCheck(summary);
+  if (summary === undefined || headline === undefined) {
     const ending = whyUnfinished(stored) ?? `the run ended ${stored.verdict}`;
     throw new UsageError(`${folder.path}: ${ending}: there is no failure to shrink`);
   }
+  const { atUs: _, ...failedCheck } = traceChange === undefined ? headline : withAnyHarm(headline);
   const { ok, fail, info } = summary.operations;
   const loaded = await loadDefinitions(options);
-  const violationAtUs = violationTime(folder, failedCheck);
+  const violationAtUs = violationTime(folder, headline);
   // Made explicit, because only the definition of a case knows its default number of clients.
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
@@ -251,9 +252,9 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
 }
 
 /** When a saved run failed, in virtual µs from the start of the safety phase. */
-function violationTime(folder: RunFolder, { check }: FailedCheck): number | undefined {
+function violationTime(folder: RunFolder, headline: FailedCheck): number | undefined {
   const { checks = [], phases = [] } = folder.readReport() ?? {};
-  const atUs = checks.find(({ name }) => name === check)?.atUs;
+  const { check, atUs = checks.find(({ name }) => name === check)?.atUs } = headline;
   const safety = phases.find(({ name }) => name === 'safety');
   return atUs === undefined || safety === undefined ? undefined : atUs - safety.fromUs;
 }

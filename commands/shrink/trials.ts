@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
-import { findFailure } from '../../runner/run/failed-check.ts';
+import { findHeadline } from '../../runner/run/failed-check.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import {
   type FailingRun,
@@ -131,7 +131,7 @@ export class Trials {
 
   /** The run of a trial, if it has the failure. */
   failingRun(options: PlannedOptions, result: TrialAnswer): FailingRun | undefined {
-    const failure = findFailure(this.request.failedCheck, result);
+    const failure = findHeadline(this.request.failedCheck, result);
     if (failure === undefined) return undefined;
     const { operations, actedAtUs = [] } = result;
     const { atUs } = failure;
@@ -172,7 +172,7 @@ export class Trials {
       this.spent.cpuMs += 1000 * answer.cpuSeconds;
       this.spent.wallMs += performance.now() - startedMs;
     }
-    const outcome = answer && (findFailure(failedCheck, answer) ? 'fails' : 'passes');
+    const outcome = answer && (findHeadline(failedCheck, answer) ? 'fails' : 'passes');
     watcher?.ended(task.trial, outcome ?? 'abandoned');
     return answer;
   }

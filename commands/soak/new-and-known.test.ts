@@ -59,11 +59,11 @@ test('timestamp violations are one cause, and known, only if their evidence matc
     sampleResult(origin, {
       outcome: 'invalid',
       signature: `history.timestamps.read: ${origin}: missed write in snapshot read`,
-      also: ['bank.balances'],
+      also: ['ledger.total-zero'],
     });
   saveNight(out, 20, ['wrong data', 'not read again'].map(failed));
   const all = ['wrong read', 'not read again', 'wrong data'].map(failed);
-  const symptom = sampleResult('1', { outcome: 'invalid', signature: 'bank.balances' });
+  const symptom = sampleResult('1', { outcome: 'invalid', signature: 'ledger.total-zero' });
   const report = saveNight(out, 21, [symptom, ...all]);
   expect(novelties(report)).toEqual(['new', 'new', 'known since 2026-11-20']);
 });

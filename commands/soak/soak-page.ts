@@ -5,11 +5,10 @@ import { span } from '../../base/virtual-time.ts';
 import { leadingHarms } from '../../reports/failures/describe.ts';
 import { linkTo } from '../../reports/link.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
-import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
+import type { RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
 import { fillPage, readTemplate } from '../../reports/template.ts';
-import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { linksOfFailures } from '../../runner/soak/failure-links.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { shownFailure } from '../../runner/soak/shown-failure.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
@@ -73,7 +72,10 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     extent: extentOf(report),
     rows: rowsOfSoak(report),
     downtime: report.coverage?.downtime,
-    failures: report.failures.map((group) => failureOf(report, group)),
+    failures: report.failures.map((group) => withExistingFiles(report, group)),
+    earlierSoaks: report.earlierSoaks ?? 0,
+    links: linksOfFailures(report, folder),
+    shrunkLinks: shrunkLinksOf(report),
     notSeen: notSeenLines(report),
     ...seedLists(report, results),
     totals: report.seeds.done === 0 ? [] : summaryRows(report),
@@ -106,17 +108,17 @@ function whileRunning(
   };
 }
 
-function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
-  const { runDir, smallest } = group;
-  const run = join(report.folder, runDir);
-  // The shrunk command reads files of the run, which CI keeps only in that night's artifact.
-  const shrunk = smallest &&
-    existsSync(run) && {
-      size: formatRunSize(smallest.after),
-      command: smallest.command,
-      report: linkInRun(report, runDir, readShrinkReport(run)?.report),
-    };
-  return { ...shownFailure(report, group, report.folder), ...(shrunk && { shrunk }) };
+/** The shrunk command reads files of the run, which CI keeps only in that night's artifact. */
+function withExistingFiles({ folder }: SoakReport, group: FailureGroup): FailureGroup {
+  const { smallest: _, ...withoutShrunk } = group;
+  return existsSync(join(folder, group.runDir)) ? group : withoutShrunk;
+}
+
+function shrunkLinksOf(report: SoakReport): SoakPageData['shrunkLinks'] {
+  const shrunk = report.failures.filter(({ smallest }) => smallest !== undefined);
+  const linkOf = (runDir: string): string =>
+    linkInRun(report, runDir, readShrinkReport(join(report.folder, runDir))?.report);
+  return Object.fromEntries(shrunk.map(({ seeds: [seed], runDir }) => [seed, linkOf(runDir)]));
 }
 
 /** Empty if the run was not saved, or lacks the file. */

@@ -5,7 +5,7 @@ import { describeHarm } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import { describeExpected } from '../expected.ts';
-import { harmsOf } from '../failures/rank.ts';
+import { harmsOfRun } from '../failures/of-run.ts';
 import type { ReportedCheck, RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
@@ -63,7 +63,9 @@ export function renderJunit(run: RunReport): string {
 
 /** `harm: lost data`; empty without a violation. */
 export function describeHarms(violations: readonly Violation[] = []): string {
-  const harms = harmsOf(violations).map(({ harm, isExpected }) => describeHarm(harm, isExpected));
+  const harms = harmsOfRun(violations).map(({ harm, isExpected }) =>
+    describeHarm(harm, isExpected),
+  );
   return harms.length === 0 ? '' : `harm: ${harms.join('; ')}`;
 }
 

@@ -1,11 +1,12 @@
 import type { Violation } from '../../rules/violation.ts';
-import { KnownCauses } from '../failures/novelty.ts';
+import { KnownFailures } from '../failures/novelty.ts';
 import { worstFailureFirst } from '../failures/rank.ts';
 import type { ComparedFailure } from '../model/comparison.ts';
 import type { FailureGroup } from '../model/failure-group.ts';
 
 /** The failures of a run or a soak. */
 export interface FailuresOfResult {
+  /** The worst first. */
   readonly failures: readonly Pick<
     FailureGroup,
     'harms' | 'violations' | 'check' | 'cause' | 'count'
@@ -14,30 +15,42 @@ export interface FailuresOfResult {
   readonly expected: readonly Violation[];
 }
 
-/** A failure has appeared if a soak would call it new. */
+/** A failure has appeared if a soak would call it new, and has disappeared with its cause. */
 export function compareFailures(a: FailuresOfResult, b: FailuresOfResult): ComparedFailure[] {
-  const [isInA, isInB] = [containedIn(a), containedIn(b)];
-  const isFailureOfB = containedIn({ ...b, expected: [] });
+  const [inA, inB, failingInB] = [seenIn(a), seenIn(b), seenIn({ ...b, expected: [] })];
+  const hasCause = (known: Seen, { violations: [cause] }: Failure): boolean =>
+    cause !== undefined && known.mayIncludeCause(cause);
   const all = [
-    ...b.failures.map((one) => [one, isInA(one) ? 'remains' : 'appeared'] as const),
+    ...b.failures.map((one) =>
+      compared(one, inA.mayInclude(one.violations) ? 'remains' : 'appeared'),
+    ),
     ...a.failures
-      .filter((one) => !isFailureOfB(one))
-      .map((one) => [one, isInB(one) ? 'remains' : 'disappeared'] as const),
+      .filter((one) => !hasCause(failingInB, one))
+      .map((one) => compared(one, hasCause(inB, one) ? 'remains' : 'disappeared')),
   ];
-  return all
-    .sort(([x], [y]) => worstFailureFirst(rankedAs(x), rankedAs(y)))
-    .map(([{ harms, check, cause, count }, change]) => ({ change, harms, check, cause, count }));
+  return all.sort((x, y) => worstFailureFirst(rankedAs(x), rankedAs(y)));
 }
 
 type Failure = FailuresOfResult['failures'][number];
+type Seen = KnownFailures<{ readonly startedAt: string }>;
 
-/** Whether it was known to the other soaks of its store does not matter here. */
-function rankedAs({ harms, count }: Failure): Pick<Failure, 'harms' | 'count'> {
-  return { harms, count };
+function compared(failure: Failure, change: ComparedFailure['change']): ComparedFailure {
+  const { harms, check, cause, count } = failure;
+  return { change, harms, check, cause, count };
 }
 
-function containedIn({ failures, expected }: FailuresOfResult): (failure: Failure) => boolean {
-  const known = new KnownCauses<{ readonly startedAt: string }>();
-  known.add([...failures.flatMap(({ violations }) => violations), ...expected], { startedAt: '' });
-  return ({ violations: [cause] }) => cause !== undefined && known.mayInclude(cause);
+/** Here a failure is known if the first result had it, whatever other soaks of its store had. */
+function rankedAs({
+  harms,
+  count,
+  change,
+}: ComparedFailure): Parameters<typeof worstFailureFirst>[0] {
+  return { harms, count, ...(change !== 'appeared' && { knownSince: change }) };
+}
+
+function seenIn({ failures, expected }: FailuresOfResult): Seen {
+  const known: Seen = new KnownFailures();
+  const groups = [...failures.map(({ violations }) => violations), ...expected.map((one) => [one])];
+  for (const violations of groups) known.add(violations, { startedAt: '' });
+  return known;
 }

@@ -4,6 +4,7 @@ import { declarationOf } from '../../checker/catalogue.ts';
 import { folderNameOf, sufficientSignatures } from '../../checker/contract/signature.ts';
 import { isInvariant } from '../../rules/catalogue/index.ts';
 import { isOfTimestamps, namesOrigin } from '../../rules/catalogue/timestamps.ts';
+import { harmsData } from '../../rules/harm.ts';
 import { keyOf, type SignatureParts, type ViolationIdentity } from '../../rules/identity.ts';
 import { mechanismOf } from '../../rules/mechanisms.ts';
 import type { Violation } from '../../rules/violation.ts';
@@ -15,6 +16,9 @@ export function causeKeyOf(identity: Violation): string {
   if (harm === undefined) return `no verdict\n${keyOf(identity)}`;
   // Which check reports a finding depends on the case.
   if (finding !== undefined) return keyOfFinding(variant ?? '');
+  // These rules all read one table, and chance decides which of them sees its damage.
+  if (rule.startsWith('ledger.') && harmsData(harm))
+    return keyOf({ rule: 'ledger', variant: harm });
   const mechanism = mechanismOf(rule);
   if (mechanism !== undefined) return keyOf({ rule: mechanism });
   if (declarationOf(rule)?.id === 'case.isolation') return keyOf({ rule: 'case.isolation' });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { folderNameOf } from '../../checker/contract/signature.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { withoutVerdict } from '../../runner/store/signatures/violations.ts';
 import { sampleViolation } from '../../testing/samples/sample-violation.ts';
 import { groupFailures } from './group.ts';
-import { KnownCauses } from './novelty.ts';
+import { KnownFailures } from './novelty.ts';
 
 type Run = readonly (string | Violation)[];
 
@@ -13,15 +13,15 @@ const violationsOf = (run: Run): Violation[] =>
 
 /** Each failure as its number of runs and its cause. `earlier` are the runs of the night before. */
 function failuresOf(runs: readonly Run[], earlier?: readonly Run[]): string[] {
-  const known = new KnownCauses();
+  const known = new KnownFailures();
   for (const run of earlier ?? []) known.add(violationsOf(run), { soak: '', startedAt: '' });
-  const isKnown = (violation: Violation): boolean => known.since(violation) !== undefined;
-  const seeds = runs.map((run) => ({ violations: violationsOf(run) }));
+  const isKnown = (failure: ViolationGroup): boolean => known.since(failure) !== undefined;
+  const seeds = runs.map((run, at) => violationsOf(run).map((one) => ({ ...one, seed: `${at}` })));
   return groupFailures(seeds, isKnown)
     .map((failure) => {
-      const [{ cause }] = failure;
-      const novelty = earlier === undefined ? '' : isKnown(cause) ? ' known' : ' new';
-      return `${new Set(failure.map(({ run }) => run)).size} ${cause.signature}${novelty}`;
+      const [cause] = failure;
+      const novelty = earlier === undefined ? '' : isKnown(failure) ? ' known' : ' new';
+      return `${new Set(failure.map(({ seed }) => seed)).size} ${cause.signature}${novelty}`;
     })
     .sort();
 }
@@ -44,7 +44,7 @@ describe('the wrong results of one operator are one failure', () => {
 
   test('and they do not hide lost money', () => {
     const run = [SORT, 'ledger.total-zero', 'ledger.posting-pairs'];
-    expect(failuresOf([run, run])).toEqual(['2 ledger.total-zero', `2 ${SORT}`]);
+    expect(failuresOf([run, run])).toEqual(['2 ledger.posting-pairs', `2 ${SORT}`]);
   });
 });
 
@@ -75,10 +75,10 @@ describe('rules that one defect violates are one failure', () => {
 });
 
 describe('a symptom', () => {
-  const [REPLICAS, LOST] = ['state.regions.data', 'ledger.acked-present'];
+  const [REPLICAS, TOTAL] = ['state.regions.data', 'ledger.total-zero'];
 
   test('follows a cause in its run, even one that did not decide the verdict', () => {
-    expect(failuresOf([[LOST, REPLICAS], [REPLICAS]])).toEqual([`2 ${REPLICAS}`]);
+    expect(failuresOf([[TOTAL, REPLICAS], [REPLICAS]])).toEqual([`2 ${REPLICAS}`]);
   });
 
   test('follows the cause that the replay has traced it to', () => {
@@ -87,30 +87,52 @@ describe('a symptom', () => {
     expect(failuresOf(runs)).toEqual(['2 requests.fresh-snapshot']);
   });
 
-  test.each(['requests.for-update-locks', 'requests.no-overwrite'])(
-    'that a replay has traced to %s stays with the invariant that its run violates too',
-    (rule) => {
-      const replayed = [
-        'bank.balances',
-        'state.locks.selected',
-        sampleViolation(rule, { isTraced: true }),
-      ];
-      const failures = failuresOf([replayed, ['state.locks.selected']]);
-      expect(failures).toEqual([expect.stringMatching(/^2 /)]);
-    },
-  );
+  test('that a replay has traced stays with the invariant that its run violates too', () => {
+    const traced = sampleViolation('requests.for-update-current', { isTraced: true });
+    const replayed = [TOTAL, 'state.locks.selected', traced];
+    expect(failuresOf([replayed, ['state.locks.selected']])).toEqual(['2 state.locks.selected']);
+  });
 
-  test('does not follow a leak or a broken memory rule, which cannot lose a transfer', () => {
-    expect(failuresOf([['memory.baseline', 'quota.overshoot', LOST]])).toContain(`1 ${LOST}`);
+  test('does not follow a leak or a broken memory rule, which cannot change a total', () => {
+    expect(failuresOf([['memory.baseline', 'quota.overshoot', TOTAL]])).toContain(`1 ${TOTAL}`);
   });
 
   test('alone joins the cause that it usually follows, but no other', () => {
-    const both = [REPLICAS, LOST];
-    expect(failuresOf([both, [REPLICAS], [LOST]])).toEqual([`3 ${REPLICAS}`]);
-    expect(failuresOf([both, [REPLICAS], [REPLICAS], [LOST]])).toEqual([
-      `2 ${LOST}`,
+    const both = [REPLICAS, TOTAL];
+    expect(failuresOf([both, [REPLICAS], [TOTAL]])).toEqual([`3 ${REPLICAS}`]);
+    expect(failuresOf([both, [REPLICAS], [REPLICAS], [TOTAL]])).toEqual([
+      `2 ${TOTAL}`,
       `3 ${REPLICAS}`,
     ]);
+  });
+});
+
+describe('damaged data', () => {
+  const [LOCKS, LOST] = ['state.locks.selected', 'ledger.acked-present'];
+  const traced = sampleViolation('requests.for-update-locks', { isTraced: true });
+
+  test('is a failure of its own beside a cause that could explain it, and takes the wrong reads', () => {
+    const run = ['state.pd', 'ledger.total-zero', LOST];
+    expect(failuresOf([run, run])).toEqual([`2 ${LOST}`, '2 state.pd']);
+  });
+
+  test('follows a cause whose evidence has the same transaction', () => {
+    const linked = sampleViolation(LOST, { linkedTo: LOCKS });
+    expect(failuresOf([['state.pd', LOCKS, linked]])).toEqual([`1 ${LOCKS}`, '1 state.pd']);
+  });
+
+  test('follows the cause that the replay has traced it to, also in runs without a replay', () => {
+    expect(failuresOf([[LOST, traced], [LOST]])).toEqual(['2 requests.for-update-locks']);
+  });
+
+  test('does not follow the traced cause of another violation', () => {
+    expect(failuresOf([['errors.explained: 8022', LOST, traced]])).toContain(`1 ${LOST}`);
+  });
+
+  test('of a ledger is known whichever of its checks sees it', () => {
+    const [chain, pairs] = ['ledger.balance-chain', 'ledger.posting-pairs'];
+    expect(failuresOf([[pairs]], [[chain]])).toEqual([`1 ${pairs} known`]);
+    expect(failuresOf([[pairs, LOST]], [[chain]])).toEqual([`1 ${LOST} new`]);
   });
 });
 
@@ -159,6 +181,13 @@ describe('the next night', () => {
     expect(failuresOf(runs, [['state.regions.data']])).toEqual([
       '1 state.regions.data known',
       '2 errors.explained: 8022 new',
+    ]);
+  });
+
+  test('a harm that a known cause has never done is a new failure', () => {
+    expect(failuresOf([['state.pd', 'progress.recovery']], [['state.pd']])).toEqual([
+      '1 progress.recovery new',
+      '1 state.pd known',
     ]);
   });
 

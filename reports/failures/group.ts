@@ -1,163 +1,109 @@
 /**
  * # From violations to failures
  *
- * A failure is all that one defect appears to have done. This is the one function that decides
- * that, for a run, a soak and the index:
+ * A failure is a group of violations: all that one defect appears to have done. This is the one
+ * function that forms these groups, for a run, a soak and the index:
  *
- * 1. Each run is divided into its *causes*. A finding, and a rule that guards a mechanism, locate a
- *    defect, so each is a cause. A symptom follows the first cause that could explain it. The
- *    symptoms that are left are one cause together.
+ * 1. Each run is divided by cause (`attribute.ts`).
  * 2. Causes with the same key (`cause-key.ts`) are one failure.
  * 3. A failure joins another if the runs show that it only follows from that one.
  *
- * A new cause never joins a known one, which would hide it.
+ * A new failure never joins a known one, which would hide it. Damaged data joins only a failure to
+ * which the same damage has been traced.
  */
 import { groupBy } from '../../base/group-by.ts';
-import { isOfTimestamps, namesOrigin } from '../../rules/catalogue/timestamps.ts';
-import { isSymptom } from '../../rules/mechanisms.ts';
-import type { Violation } from '../../rules/violation.ts';
+import { harmsData } from '../../rules/harm.ts';
+import type { Violation, ViolationGroup } from '../../rules/violation.ts';
+import { attribute, canExplain, isFollower } from './attribute.ts';
 import { causeKeyOf, relatedKeys } from './cause-key.ts';
 
-export interface RunWithViolations {
-  /** The one that decided the verdict first. */
-  readonly violations?: readonly Violation[] | undefined;
-}
-
 /** A failure in one run. */
-export interface Occurrence<Run> {
-  readonly run: Run;
-  /** The violation that comes closest to the defect. */
-  readonly cause: Violation;
-  /** That one, and those that are taken for its consequences. */
-  readonly violations: readonly Violation[];
+interface Occurrence {
+  /** The index of the run. */
+  readonly run: number;
+  readonly violations: ViolationGroup;
 }
 
-export type GroupedFailure<Run> = [Occurrence<Run>, ...Occurrence<Run>[]];
+type Occurrences = [Occurrence, ...Occurrence[]];
+type IsKnown = (failure: ViolationGroup) => boolean;
 
-/** Expected violations are no failures. The result does not depend on the order of the runs. */
-export function groupFailures<Run extends RunWithViolations>(
-  runs: readonly Run[],
-  isKnown: (violation: Violation) => boolean = () => false,
-): GroupedFailure<Run>[] {
-  const failures = joined(
-    runs.flatMap((run) => occurrencesIn(run, new Set())),
-    isKnown,
-  );
+/**
+ * Expected violations are no failures. The groups do not depend on the order of the runs.
+ *
+ * @param runs the violations of each run, starting with the one that decided its verdict
+ */
+export function groupFailures(
+  runs: readonly (readonly Violation[])[],
+  isKnown: IsKnown = () => false,
+): ViolationGroup[] {
+  const groupWith = (independent: ReadonlySet<string>): ViolationGroup[] => {
+    // A known cause is not blamed for a harm that it has never done.
+    const isApart = (cause: Violation, symptom: Violation): boolean =>
+      independent.has(causeKeyOf(symptom)) || (isKnown([cause]) && !isKnown([cause, symptom]));
+    const occurrences = runs.flatMap((own, run) =>
+      attribute(own, isApart).map((violations) => ({ run, violations })),
+    );
+    return joined(occurrences, isKnown).map(violationsIn);
+  };
+  const failures = groupWith(new Set());
   // A symptom that has stayed a failure of its own is that failure in the other runs too.
-  const independent = new Set(
-    failures
-      .map(([{ cause }]) => cause)
-      .filter(isFollower)
-      .map(causeKeyOf),
-  );
-  if (independent.size === 0) return failures;
-  return joined(
-    runs.flatMap((run) => occurrencesIn(run, independent)),
-    isKnown,
-  );
+  const independent = failures.map(([cause]) => cause).filter(isFollower);
+  return independent.length === 0 ? failures : groupWith(new Set(independent.map(causeKeyOf)));
 }
 
-function joined<Run>(
-  occurrences: readonly Occurrence<Run>[],
-  isKnown: (violation: Violation) => boolean,
-): GroupedFailure<Run>[] {
-  const byKey = groupBy(occurrences, ({ cause }) => causeKeyOf(cause));
+function violationsIn([first, ...others]: Occurrences): ViolationGroup {
+  return [...first.violations, ...others.flatMap(({ violations }) => violations)];
+}
+
+function causeOf([{ violations }]: Occurrences): Violation {
+  return violations[0];
+}
+
+function joined(occurrences: readonly Occurrence[], isKnown: IsKnown): Occurrences[] {
+  const byKey = groupBy(occurrences, ({ violations: [cause] }) => causeKeyOf(cause));
   // A failure can join only one that comes before it in this order, so there is no cycle.
   const sorted = [...byKey].sort(([keyOfA, a], [keyOfB, b]) => {
-    return precedence(a) - precedence(b) || b.length - a.length || (keyOfA < keyOfB ? -1 : 1);
+    const order = precedence(causeOf(a)) - precedence(causeOf(b));
+    return order || b.length - a.length || (keyOfA < keyOfB ? -1 : 1);
   });
-  const failures: GroupedFailure<Run>[] = [];
+  const failures = new Map<Occurrences, { readonly isNew: boolean }>();
   for (const [, failure] of sorted) {
-    const isNew = !isKnown(failure[0].cause);
-    const origin = failures.find(
-      (other) => isNew === !isKnown(other[0].cause) && followsFrom(failure, other),
-    );
-    if (origin === undefined) failures.push(failure);
+    const isNew = !isKnown(violationsIn(failure));
+    const [origin] =
+      [...failures].find(([other, it]) => it.isNew === isNew && followsFrom(failure, other)) ?? [];
+    if (origin === undefined) failures.set(failure, { isNew });
     else for (const occurrence of failure) origin.push(occurrence);
   }
-  return failures;
+  return [...failures.keys()];
 }
 
-function occurrencesIn<Run extends RunWithViolations>(
-  run: Run,
-  independent: ReadonlySet<string>,
-): Occurrence<Run>[] {
-  const unexpected = (run.violations ?? []).filter(({ isExpected }) => !isExpected);
-  const causes = [
-    ...groupBy(
-      unexpected.filter((one) => !isFollower(one)),
-      causeKeyOf,
-    ).values(),
-  ];
-  const byTime = causes.toSorted(([a], [b]) => earliestFirst(a, b));
-  const unexplained: Violation[] = [];
-  for (const symptom of unexpected.filter(isFollower)) {
-    const isIndependent = independent.has(causeKeyOf(symptom));
-    const explaining = byTime.find(
-      ([cause]) => cause.isTraced ?? (!isIndependent && canExplain(cause, symptom)),
-    );
-    (explaining ?? unexplained).push(symptom);
-  }
-  const [lead] = unexplained;
-  return [
-    ...causes.map((violations) => ({ run, cause: violations[0], violations })),
-    ...(lead === undefined ? [] : [{ run, cause: lead, violations: unexplained }]),
-  ];
-}
-
-/** Whether a violation may have many causes. A second read on real servers narrows them down. */
-function isFollower({ rule, variant = '', finding, harm }: Violation): boolean {
-  if (harm === undefined || finding !== undefined) return false;
-  return isSymptom(rule) && !(isOfTimestamps(rule) && namesOrigin(variant));
-}
-
-function earliestFirst(a: Violation, b: Violation): number {
-  const timeOf = ({ isTraced, atUs = Number.MAX_VALUE }: Violation): number =>
-    isTraced ? -1 : atUs;
-  return timeOf(a) - timeOf(b);
-}
-
-function canExplain(cause: Violation, symptom: Violation): boolean {
-  if (cause.harm === undefined || cause.harm === 'leak') return false;
-  // On real servers a finding is one statement among many, and explains nothing outside it.
-  if (cause.finding !== undefined && cause.atUs !== symptom.atUs) return false;
-  if (isOfAvailability(symptom)) return true;
-  return cause.harm !== 'no progress' && isOfMemory(cause) === isOfMemory(symptom);
-}
-
-/** Any defect can make requests fail, but only some can change data. */
-function isOfAvailability({ rule, harm }: Violation): boolean {
-  return harm === 'no progress' || rule === 'errors.explained' || rule === 'statements.responses';
-}
-
-function isOfMemory({ component }: Violation): boolean {
-  return component === 'memory';
-}
+const LAST = Number.MAX_SAFE_INTEGER;
 
 /**
  * Causes come before symptoms, and a general finding before one with more conditions. Only some
  * runs are replayed, so a traced cause comes after those that every run can show.
  */
-function precedence<Run>([{ cause }]: GroupedFailure<Run>): number {
+function precedence(cause: Violation): number {
+  if (isFollower(cause)) return harmsData(cause.harm) ? LAST - 1 : LAST;
   const { sufficient, possible } = relatedKeys(cause);
-  if (isFollower(cause)) return Number.MAX_SAFE_INTEGER;
-  return cause.isTraced ? Number.MAX_SAFE_INTEGER - 1 : sufficient.length + possible.length;
+  return cause.isTraced ? LAST - 2 : sufficient.length + possible.length;
 }
 
-function followsFrom<Run>(failure: GroupedFailure<Run>, origin: GroupedFailure<Run>): boolean {
-  const [{ cause }] = failure;
-  const [{ cause: other }] = origin;
+function followsFrom(failure: Occurrences, origin: Occurrences): boolean {
+  const [cause, other] = [causeOf(failure), causeOf(origin)];
   if (cause.harm === undefined || other.harm === undefined) return false;
   if (cause.finding !== undefined && other.finding !== undefined) {
     const { sufficient, possible } = relatedKeys(cause);
     const related = [...sufficient, ...possible];
-    return origin.some((one) => related.includes(causeKeyOf(one.cause)));
+    return origin.some(({ violations: [one] }) => related.includes(causeKeyOf(one)));
   }
+  if (failure.some(({ violations }) => violations.some(({ harm }) => harmsData(harm))))
+    return isFollower(cause) && accompanies(cause, origin);
   if (isFollower(cause)) return accompanies(cause, origin) || accompanies(other, failure);
   // Each leak has its own owner, however often two are found together.
   if (cause.harm === 'leak' && other.harm === 'leak') return false;
   const runs = new Set(origin.map(({ run }) => run));
-  // A replay sees the requests of a defect whose state an invariant has seen in another component.
+  // A replay and an invariant may blame different components for one defect.
   const isRelated =
     isInSameComponent(cause, other) || (cause.isTraced === true && canExplain(other, cause));
   return isRelated && failure.every(({ run }) => runs.has(run));
@@ -169,7 +115,7 @@ function isInSameComponent(a: Violation, b: Violation): boolean {
 }
 
 /** Whether at least half of a failure's occurrences have a symptom. */
-function accompanies<Run>(symptom: Violation, failure: GroupedFailure<Run>): boolean {
+function accompanies(symptom: Violation, failure: Occurrences): boolean {
   const key = causeKeyOf(symptom);
   const having = failure.filter(({ violations }) => violations.map(causeKeyOf).includes(key));
   return 2 * having.length >= failure.length;

@@ -1,34 +1,71 @@
 /** Decides whether a failure is new or known, for soaks, the index and CI. */
 import { count } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { NOT_READ_AGAIN } from '../../rules/catalogue/timestamps.ts';
+import { type Harm, harmsData } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { KnownSince } from '../model/failure-group.ts';
 import { causeKeyOf, relatedKeys } from './cause-key.ts';
 
-/** The causes that have been seen, each with the first soak that had it. */
-export class KnownCauses<Since extends Pick<KnownSince, 'startedAt'> = KnownSince> {
+/**
+ * The failures that have been seen, each part with the first soak that had it. A failure is known
+ * only if all of these are: its cause, each kind of damage to its data, and each of its harms.
+ */
+export class KnownFailures<Since extends Pick<KnownSince, 'startedAt'> = KnownSince> {
+  /** By the key of a violation, alone and with each harm that it or its consequences did. */
   private readonly firstSeen = new Map<string, Since>();
 
-  add(violations: readonly Violation[], since: Since): void {
-    for (const key of violations.map(causeKeyOf)) {
-      const known = this.firstSeen.get(key);
-      if (known === undefined || since.startedAt < known.startedAt) this.firstSeen.set(key, since);
+  /** @param failure starting with its cause */
+  add(failure: readonly Violation[], since: Since): void {
+    const [ofCause] = failure.slice(0, 1).map(causeKeyOf);
+    for (const violation of failure) {
+      const [own, { harm }] = [causeKeyOf(violation), violation];
+      for (const key of [own, `${own}\n${harm}`, `${ofCause}\n${harm}`]) {
+        const known = this.firstSeen.get(key);
+        if (known === undefined || since.startedAt < known.startedAt)
+          this.firstSeen.set(key, since);
+      }
     }
   }
 
-  /** Undefined if the violation is new. */
-  since(violation: Violation): Since | undefined {
+  /** The soak since which all its parts are known; undefined if the failure is new. */
+  since(failure: readonly Violation[]): Since | undefined {
     // Such a read may have any cause, so an earlier one says nothing about it.
-    if (violation.variant?.includes(NOT_READ_AGAIN)) return undefined;
-    return keysOf(violation)
-      .map((key) => this.firstSeen.get(key))
-      .find(Boolean);
+    return failure[0]?.variant?.includes(NOT_READ_AGAIN) ? undefined : this.seenSince(failure);
   }
 
-  /** Whether anything that was seen may have had the same cause. */
-  mayInclude(violation: Violation): boolean {
+  /** Whether a failure that was seen may have been the same, also one without a known cause. */
+  mayInclude(failure: readonly Violation[]): boolean {
+    return this.seenSince(failure) !== undefined;
+  }
+
+  /** Whether anything that was seen may have had the same cause, whatever harm it did. */
+  mayIncludeCause(violation: Violation): boolean {
     return keysOf(violation).some((key) => this.firstSeen.has(key));
   }
+
+  private seenSince(failure: readonly Violation[]): Since | undefined {
+    const [cause] = failure;
+    if (cause === undefined) return undefined;
+    const withHarm = (violations: readonly Violation[], harm: Harm | undefined): string[] =>
+      violations.flatMap(keysOf).map((key) => `${key}\n${harm}`);
+    const parts = [...groupBy(failure, ({ harm = '' }) => harm).values()].flatMap((own) => {
+      const [{ harm }] = own;
+      if (harmsData(harm)) return own.map((one) => withHarm([one], harm));
+      return [withHarm([cause, ...own], harm)];
+    });
+    let latest: Since | undefined;
+    for (const keys of [keysOf(cause), ...parts]) {
+      const [first] = keys.flatMap((key) => this.firstSeen.get(key) ?? []).sort(earliestFirst);
+      if (first === undefined) return undefined;
+      if (latest === undefined || first.startedAt > latest.startedAt) latest = first;
+    }
+    return latest;
+  }
+}
+
+function earliestFirst(a: Pick<KnownSince, 'startedAt'>, b: Pick<KnownSince, 'startedAt'>): number {
+  return Number(a.startedAt > b.startedAt) - Number(a.startedAt < b.startedAt);
 }
 
 /** Earlier releases recorded no site, so their violations stand for all sites. */
@@ -37,7 +74,7 @@ function keysOf(violation: Violation): string[] {
   return [causeKeyOf(violation), causeKeyOf(anywhere), ...relatedKeys(violation).sufficient];
 }
 
-/** The novelty of a failure that no earlier soak had. */
+/** The novelty of a failure that no earlier night had. */
 export const NEW = 'new';
 
 /** `new` or `known since 2026-11-21`; empty if there was no earlier soak to compare with. */

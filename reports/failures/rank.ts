@@ -1,19 +1,29 @@
-/** The one order of violations and of failures: the worst harm first. */
+/**
+ * The one order, of failures and of the violations in each: the worst harm first. The headline of a
+ * run, a soak or a night is the first violation of its first failure.
+ */
 import { groupBy } from '../../base/group-by.ts';
 import { HARMS, type Harm } from '../../rules/harm.ts';
 import { isSymptom } from '../../rules/mechanisms.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
 
 type Ranked = Pick<Violation, 'rule' | 'harm' | 'isExpected'>;
 
 /** Among equal harms, what a client saw comes first, because it needs no explanation. */
 export function worstFirst(a: Ranked, b: Ranked): number {
+  return worstHarmFirst(a, b) || Number(isSymptom(b.rule)) - Number(isSymptom(a.rule));
+}
+
+export function worstHarmFirst(a: Ranked, b: Ranked): number {
   return (
-    rankOf(a.harm) - rankOf(b.harm) ||
-    Number(a.isExpected ?? false) - Number(b.isExpected ?? false) ||
-    Number(isSymptom(b.rule)) - Number(isSymptom(a.rule))
+    rankOf(a.harm) - rankOf(b.harm) || Number(a.isExpected ?? false) - Number(b.isExpected ?? false)
   );
+}
+
+/** The first violation of a failure in that order. */
+export function worstOf(failure: ViolationGroup): Violation {
+  return failure.reduce((worst, one) => (worstFirst(one, worst) < 0 ? one : worst));
 }
 
 /** The reason for a missing verdict comes after every harm. */
@@ -22,12 +32,15 @@ function rankOf(harm: Harm | undefined): number {
 }
 
 /**
- * Each harm once, the worst first, with its worst violation. Expected ones are listed apart.
+ * Each harm once, the worst first, with its first violation. Expected ones are listed apart.
  *
- * @param violations those of the seeds that make the better examples first
+ * @param failures the violations of each failure in their order, and then the expected ones
  */
-export function harmsOf(violations: readonly Violation[]): HarmSummary[] {
-  const harmful = violations.filter(({ harm }) => harm !== undefined).sort(worstFirst);
+export function harmsOf(failures: readonly (readonly Violation[])[]): HarmSummary[] {
+  const harmful = failures
+    .flatMap((violations) => violations.toSorted(worstFirst))
+    .filter(({ harm }) => harm !== undefined)
+    .sort(worstHarmFirst);
   const alike = groupBy(harmful, ({ harm, isExpected }) => `${harm} ${isExpected}`);
   return [...alike.values()].map((same) => {
     const [{ harm, rule, cause, seed, runDir, isExpected }] = same;
@@ -42,6 +55,17 @@ export function harmsOf(violations: readonly Violation[]): HarmSummary[] {
       ...(isExpected && { isExpected }),
     };
   });
+}
+
+/** The harms of several soaks together, each with the violation of the first soak that has it. */
+export function addHarms(harms: readonly HarmSummary[]): HarmSummary[] {
+  const sorted = harms.toSorted(worstHarmFirst);
+  const alike = groupBy(sorted, ({ harm, isExpected }) => `${harm} ${isExpected}`);
+  return [...alike.values()].map((same) => ({
+    ...same[0],
+    count: same.reduce((sum, { count }) => sum + count, 0),
+    rules: [...new Set(same.flatMap(({ rules }) => rules))],
+  }));
 }
 
 type RankedFailure = Pick<FailureGroup, 'harms' | 'count'> & {

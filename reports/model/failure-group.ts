@@ -17,7 +17,7 @@ export interface FailureGroup extends FailureAdvice {
   readonly isTolerated?: true;
   /** Seeded defects enabled with `--bug`; absent if there are none. */
   readonly seededDefects?: readonly string[];
-  /** The first soak of the store that had this failure; absent if no earlier one did. */
+  /** The first soak of the store that had this failure; absent if no earlier night did. */
   readonly knownSince?: KnownSince;
   /** How these seeds ended, such as `invalid` or `hung`. */
   readonly outcome: SoakOutcome;
@@ -25,7 +25,7 @@ export interface FailureGroup extends FailureAdvice {
   readonly verdict: VerdictKind;
   /** Number of seeds with this failure. */
   readonly count: number;
-  /** Up to 20 seeds, the smallest run first. */
+  /** Up to 20 seeds, starting with the smallest run that has the worst harm. */
   readonly seeds: readonly string[];
   /** The check that the first seed failed. */
   readonly check: string;
@@ -71,12 +71,4 @@ export interface KnownSince {
   readonly startedAt: string;
   /** The commit that it tested; absent outside CI. */
   readonly commit?: string;
-}
-
-/** A failure on a page. Links are relative to the page. */
-export interface ShownFailure extends FailureGroup {
-  /** `new`, or since when it is known; empty if there is no earlier soak to compare with. */
-  readonly novelty: string;
-  /** The reports of its seeds and of its harms, by seed; only those that exist. */
-  readonly links: Readonly<Record<string, string>>;
 }

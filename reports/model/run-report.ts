@@ -208,6 +208,8 @@ export interface Versions {
   readonly trace?: number;
   /** The commit that CI was testing, if known. */
   readonly commit?: string;
+  /** The id of that run of CI. */
+  readonly ciRun?: string;
   /** The processor and the memory of the machine on which Wavetank ran. */
   readonly machine?: string;
 }

@@ -1,12 +1,15 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { Harm } from '../../rules/harm.ts';
 
-/** A failed check of a run. Shrinking preserves its rules. */
+/** A failed check of a run. Shrinking preserves its rules and its harm. */
 export interface FailedCheck {
   readonly check: string;
   /** The cluster invariant that was violated; empty for other checks. */
   readonly rule: string;
   /** The sub-rule that was violated, if the check or the invariant has any. */
   readonly subRule?: string;
+  /** What the violation did to users; absent if that need not be the same again. */
+  readonly harm?: Harm;
   /** Time of the first violation, in virtual µs from the start of the safety phase. */
   readonly atUs?: number;
 }

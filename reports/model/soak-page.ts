@@ -1,7 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
 import type { ResultRow } from '../../checker/run-check.ts';
-import type { ShownFailure } from './failure-group.ts';
+import type { FailureGroup } from './failure-group.ts';
 import type { Running } from './run-report.ts';
 
 /** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
@@ -22,7 +22,14 @@ export interface SoakPageData {
   /** How much ran, in a sentence. */
   readonly extent: string;
   readonly rows: readonly ResultRow[];
-  readonly failures: readonly PageFailure[];
+  /** A failure has `smallest` only if the files of that run exist. */
+  readonly failures: readonly FailureGroup[];
+  /** Number of soaks with which those were compared. */
+  readonly earlierSoaks: number;
+  /** The reports of the seeds that those name, by seed; only those that exist. */
+  readonly links: Readonly<Record<string, string>>;
+  /** The reports of their shrunk runs, in the same form. */
+  readonly shrunkLinks: Readonly<Record<string, string>>;
   /** A sentence for each recent failure that has not recurred. */
   readonly notSeen: readonly string[];
   readonly downtime?: readonly Downtime[] | undefined;
@@ -59,10 +66,6 @@ export interface PageSeed {
   /** Empty if it passed. */
   readonly cause: string;
   readonly report: string;
-}
-
-export interface PageFailure extends ShownFailure {
-  readonly shrunk?: { readonly size: string; readonly command: string; readonly report: string };
 }
 
 /** How far a seed has come, and what it has found so far. */

@@ -3,7 +3,7 @@ import type { FigureUnit } from '../../checker/figures.ts';
 import type { ResultRow } from '../../checker/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { ComparedFigure } from './comparison.ts';
-import type { HarmSummary, ShownFailure } from './failure-group.ts';
+import type { FailureGroup, HarmSummary } from './failure-group.ts';
 
 /** The data of a store's index page, newest first. */
 export interface StoreIndex {
@@ -50,6 +50,8 @@ export interface Indexed {
   readonly name: string;
   /** ISO 8601, wall time. */
   readonly startedAt: string;
+  /** The id of the run of CI that produced it. */
+  readonly ciRun?: string;
   readonly case: string;
   /** Its target and seeded defects; absent for a run without a result. */
   readonly tested?: string;
@@ -88,7 +90,12 @@ export interface IndexedSoak extends Indexed {
   /** Short hash of the commit that CI tested; absent if unknown. */
   readonly commit?: string;
   readonly harms: readonly HarmSummary[];
-  readonly failures: readonly IndexedFailure[];
+  /** The `runDir` of a failure is empty unless the store has that run. */
+  readonly failures: readonly FailureGroup[];
+  /** Number of soaks with which those were compared. */
+  readonly earlierSoaks: number;
+  /** The reports of the seeds that those name, by seed; only those that exist. */
+  readonly links: Readonly<Record<string, string>>;
   /** The failures of recent soaks of its case that it did not have, in words. */
   readonly notSeen?: readonly {
     readonly signature: string;
@@ -100,10 +107,4 @@ export interface IndexedSoak extends Indexed {
   /** Its page, or the text of an older soak; empty if it has neither. */
   readonly summary: string;
   readonly folder: string;
-}
-
-/** A distinct failure that a soak found. */
-export interface IndexedFailure extends ShownFailure {
-  /** Whether the store has its smallest run. */
-  readonly isSaved: boolean;
 }

@@ -3,8 +3,11 @@ import type { JSX } from 'preact';
 import { counted } from '../../base/counted.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import { describeTimes } from '../failures/describe.ts';
-import type { PageFailure, RunningSeed, SoakPageData } from '../model/soak-page.ts';
+import { describeNovelty } from '../failures/novelty.ts';
+import type { FailureGroup } from '../model/failure-group.ts';
+import type { RunningSeed, SoakPageData } from '../model/soak-page.ts';
 import { headlineLines } from '../text/evidence-text.ts';
+import { formatRunSize } from '../text/shrink-text.ts';
 import { asSentence, short } from '../wording.ts';
 import { Advice } from './parts/advice.tsx';
 import { Badge } from './parts/badge.tsx';
@@ -60,7 +63,7 @@ function Page(soak: SoakPageData): JSX.Element {
         </section>
         {failures.length > 0 && (
           <Section id="failures" title="Failures" hint={counted(failures.length, 'distinct cause')}>
-            {failures.map(failureCard)}
+            {failures.map((failure, at) => failureCard(soak, failure, at))}
           </Section>
         )}
         {running && (
@@ -96,10 +99,10 @@ function leadingHarm({ cause, link }: SoakPageData['leading'][number]): JSX.Elem
 }
 
 /** One line for each failure that is new, that continues, and that has not recurred. */
-function Changes({ failures, notSeen }: SoakPageData): JSX.Element {
-  const current = failures.map(({ novelty, cause, harms }, at) => (
+function Changes({ failures, notSeen, earlierSoaks }: SoakPageData): JSX.Element {
+  const current = failures.map(({ knownSince, cause, harms }, at) => (
     <li>
-      <NoveltyBadge novelty={novelty} />{' '}
+      <NoveltyBadge novelty={describeNovelty(knownSince, earlierSoaks)} />{' '}
       {harms.length > 0 && (
         <b>{asSentence(harms.map(({ harm }) => describeHarm(harm)).join(', '))}: </b>
       )}
@@ -110,11 +113,14 @@ function Changes({ failures, notSeen }: SoakPageData): JSX.Element {
   return <ul id="changes">{[...current, ...gone]}</ul>;
 }
 
-function failureCard(failure: PageFailure, at: number): JSX.Element {
-  const { verdict, check, cause, headline, novelty, seeds, links, shrunk } = failure;
+function failureCard(soak: SoakPageData, failure: FailureGroup, at: number): JSX.Element {
+  const { links, shrunkLinks, earlierSoaks } = soak;
+  const { verdict, check, cause, headline, knownSince, seeds, smallest } = failure;
+  const novelty = describeNovelty(knownSince, earlierSoaks);
   const { seededDefects = [], also = [] } = failure;
   const [first = '', ...others] = seeds;
   const [evidence, report] = [headlineLines(headline), links[first]];
+  const shrunkReport = smallest && shrunkLinks[first];
   const more = failure.count > seeds.length ? ', …' : '';
   const otherSeed = (seed: string, i: number) => {
     const link = links[seed];
@@ -127,7 +133,7 @@ function failureCard(failure: PageFailure, at: number): JSX.Element {
         <NoveltyBadge novelty={novelty} /> <code>{check}</code>
       </p>
       <h3>{asSentence(short(cause))}</h3>
-      <Harms failure={failure} />
+      <Harms failure={failure} links={links} />
       {evidence.length > 0 && (
         <ScrollBox label={`Evidence of failure ${at + 1}`}>
           <pre>{evidence.join('\n')}</pre>
@@ -135,7 +141,7 @@ function failureCard(failure: PageFailure, at: number): JSX.Element {
       )}
       <p>
         {report ? <a href={report}>Open the report of seed {first}</a> : `Seed ${first}: no report`}
-        {shrunk?.report && [' · ', <a href={shrunk.report}>the report of its shrunk run</a>]}
+        {shrunkReport && [' · ', <a href={shrunkReport}>the report of its shrunk run</a>]}
         {others.length > 0 && (
           <span class="soft">
             {' '}
@@ -148,8 +154,8 @@ function failureCard(failure: PageFailure, at: number): JSX.Element {
       {seededDefects.length > 0 && <p class="soft">Seeded defect: {seededDefects.join(', ')}</p>}
       {also.length > 0 && <p class="soft">Also reported as {also.join('; ')}</p>}
       {failure.notShrunk && <p class="soft">Not shrunk: {failure.notShrunk}</p>}
-      {shrunk && labelled(`Shrunk to ${shrunk.size}`, shrunk.command)}
-      <details open={shrunk === undefined}>
+      {smallest && labelled(`Shrunk to ${formatRunSize(smallest.after)}`, smallest.command)}
+      <details open={smallest === undefined}>
         <summary>Run seed {first} again</summary>
         <CopyableCommand command={failure.command} purpose={`command of seed ${first}`} />
       </details>

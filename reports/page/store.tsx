@@ -11,8 +11,10 @@ import type { VerdictKind } from '../../checker/checker.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import { type Cause, causesOf, type FailedRuns } from '../causes.ts';
 import { describeTimes, leadingHarms } from '../failures/describe.ts';
+import { describeNovelty } from '../failures/novelty.ts';
 import { latestOf, titleOf } from '../latest.ts';
-import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
+import type { FailureGroup } from '../model/failure-group.ts';
+import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
 import { asSentence, hasWords, short, signed } from '../wording.ts';
 import { Trends } from './comparison/trends.tsx';
@@ -204,23 +206,23 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
       <p>{soak.cause}</p>
       <ResultRows rows={soak.rows} />
       <p class="soft">{outcomes === '' ? 'no result yet' : `${outcomes}; ${times}`}</p>
-      {soak.failures.map(failureOfSoak)}
+      {soak.failures.map((failure) => failureOfSoak(failure, soak))}
     </article>
   );
 }
 
-function failureOfSoak(failure: IndexedFailure): JSX.Element {
-  const { verdict, check, cause, seeds, links, isSaved, command, seededDefects } = failure;
+function failureOfSoak(failure: FailureGroup, { links, earlierSoaks }: IndexedSoak): JSX.Element {
+  const { verdict, check, cause, seeds, runDir, command, seededDefects, knownSince } = failure;
   const [seed = ''] = seeds;
   const link = links[seed];
-  const unlinked = isSaved ? `seed ${seed}` : `seed ${seed}, not in this folder`;
-  const novelty = failure.novelty && `, ${failure.novelty}`;
-  const times = signed(verdict, describeTimes(failure) + novelty);
+  const unlinked = runDir ? `seed ${seed}` : `seed ${seed}, not in this folder`;
+  const novelty = describeNovelty(knownSince, earlierSoaks);
+  const times = signed(verdict, describeTimes(failure) + (novelty && `, ${novelty}`));
   return (
     <div class="failure">
       <b class={verdict}>{times}</b> {short(`${check}: ${cause}`)} (smallest:{' '}
       {link ? <a href={link}>seed {seed}</a> : unlinked})
-      <Harms failure={failure} />
+      <Harms failure={failure} links={links} />
       {seeded(seededDefects?.join(', '))}
       <CopyableCommand command={command} />
     </div>

@@ -3,7 +3,7 @@ import { countPerformance, PERFORMANCE } from '../../checker/rows/performance.ts
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import type { ComparedResult } from '../../reports/comparison/compare.ts';
 import { figuresOf } from '../../reports/comparison/sampled-run.ts';
-import { groupFailures } from '../../reports/failures/group.ts';
+import { failuresOfRun } from '../../reports/failures/of-run.ts';
 import { harmsOf } from '../../reports/failures/rank.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { targetName } from '../../reports/target-name.ts';
@@ -44,10 +44,9 @@ export function comparedRun(report: RunReport): ComparedResult {
     ],
     isSimulated,
     lengthUs: safety === undefined ? 0 : safety.untilUs - safety.fromUs,
-    failures: groupFailures([summary]).map((occurrences) => {
-      const own = occurrences.flatMap((one) => one.violations);
-      const { check, cause } = occurrences[0].cause;
-      return { check, cause, violations: own, harms: harmsOf(own), count: 1 };
+    failures: failuresOfRun(violations).map((own) => {
+      const [{ check, cause }] = own;
+      return { check, cause, violations: own, harms: harmsOf([own]), count: 1 };
     }),
     expected: violations.filter(({ isExpected }) => isExpected),
     runs: [{ seed, case: summary.case, figures: figuresOf(counters) }],

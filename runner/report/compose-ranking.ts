@@ -2,6 +2,7 @@ import type { CheckResult } from '../../checker/checker.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { markKnownDefects } from '../../checker/contract/known-defects.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
+import { checksOfWorstFailure } from '../phases/worst-failure.ts';
 import type { RunTarget } from '../settings/target.ts';
 import { withSpillBlamed } from './compose-memory.ts';
 import { withoutLesserFindings } from './lesser-findings.ts';
@@ -15,9 +16,10 @@ export interface Ranking {
 export function composeRanking(result: PhasesResult, target: RunTarget): Ranking {
   const { contract, checks, memory } = result;
   const found = contract?.findings ?? [];
-  // The simulation has no known defects of TiDB, and its replay starts at the earliest violation.
-  if (target.isSimulated)
-    return { findings: found, contenders: checks.map((check) => withSpillBlamed(check, memory)) };
-  const findings = markKnownDefects(found);
-  return { findings, contenders: withoutLesserFindings(checks, findings) };
+  // The simulation has no known defects of TiDB.
+  const findings = target.isSimulated ? found : markKnownDefects(found);
+  const candidates = target.isSimulated
+    ? checks.map((check) => withSpillBlamed(check, memory))
+    : withoutLesserFindings(checks, findings);
+  return { findings, contenders: checksOfWorstFailure(candidates) };
 }

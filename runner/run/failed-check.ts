@@ -1,16 +1,43 @@
+/** Two runs fail in the same way if the headline of one is a violation of the other. */
 import { type CheckResult, compose } from '../../checker/checker.ts';
+import { failuresOfRun } from '../../reports/failures/of-run.ts';
+import { worstFirst } from '../../reports/failures/rank.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { isRuleId, isSubRule, mainRuleOf } from '../../rules/catalogue/index.ts';
-import { decidingCheckOf } from '../store/deciding-check.ts';
+import type { Violation } from '../../rules/violation.ts';
+import { REPLAY, violationsOfRun } from '../store/signatures/violations.ts';
 
-/** Two runs fail in the same way if they violate the same rule. */
+/**
+ * The headline of an invalid run; undefined for any other run. What only its recorded replay has
+ * seen is left out, because no other run looks for that.
+ *
+ * @param startUs the time from which `atUs` counts
+ */
+export function headlineCheck(summary: RunSummary, startUs = 0): FailedCheck | undefined {
+  const { verdict, violations = [] } = summary;
+  return verdict === 'invalid' ? failedChecksOf(violations, startUs)[0] : undefined;
+}
 
-/** The check that decided the verdict of an invalid run; undefined for any other run. */
-export function decidingFailure(summary: RunSummary): FailedCheck | undefined {
-  const culprit = summary.verdict === 'invalid' ? decidingCheckOf(summary) : undefined;
-  return culprit && failureOfCheck(culprit);
+/**
+ * The violations of some checks, starting with the headline.
+ *
+ * @param startUs start of the safety phase
+ */
+export function failuresIn(checks: readonly CheckResult[], startUs: number): FailedCheck[] {
+  return failedChecksOf(violationsOfRun({ ...compose(checks), checks }), startUs);
+}
+
+function failedChecksOf(violations: readonly Violation[], startUs: number): FailedCheck[] {
+  const seen = violations.filter(({ check, harm }) => check !== REPLAY && harm !== undefined);
+  return failuresOfRun(seen)
+    .flatMap((failure) => failure.toSorted(worstFirst))
+    .map(({ check, rule, harm, atUs }) => ({
+      ...failureOfCheck({ name: check, rule }),
+      ...(harm && { harm }),
+      ...(atUs !== undefined && { atUs: atUs - startUs }),
+    }));
 }
 
 /** The rules that an invalid check has violated. */
@@ -25,33 +52,33 @@ export function failureOfCheck({
   };
 }
 
-/**
- * The failed checks, starting with the one that decides the verdict.
- *
- * @param startUs start of the safety phase
- */
-export function failuresIn(checks: readonly CheckResult[], startUs: number): FailedCheck[] {
-  const { check: deciding } = compose(checks);
-  return checks
-    .filter(({ verdict }) => verdict === 'invalid')
-    .sort((a, b) => Number(b.name === deciding) - Number(a.name === deciding))
-    .map(({ atUs, ...check }) => ({
-      ...failureOfCheck(check),
-      ...(atUs === undefined ? {} : { atUs: atUs - startUs }),
-    }));
-}
-
-/** The same failure in another run, if any. Without a sub-rule, any of its rule matches. */
+/** The same failure in another run, if any. Without a sub-rule or a harm, any matches. */
 export function findFailure(
-  { check, rule, subRule }: FailedCheck,
+  { check, rule, subRule, harm }: FailedCheck,
   { failures }: { readonly failures: readonly FailedCheck[] },
 ): FailedCheck | undefined {
   return failures.find(
     (failure) =>
       failure.check === check &&
       failure.rule === rule &&
-      (subRule === undefined || failure.subRule === subRule),
+      (subRule === undefined || failure.subRule === subRule) &&
+      (harm === undefined || failure.harm === harm),
   );
+}
+
+/** Like `findFailure`, but the other run must have no worse harm, which would be its headline. */
+export function findHeadline(
+  failedCheck: FailedCheck,
+  run: { readonly failures: readonly FailedCheck[] },
+): FailedCheck | undefined {
+  const { harm } = failedCheck;
+  const isWorst = harm === undefined || run.failures[0]?.harm === harm;
+  return isWorst ? findFailure(failedCheck, run) : undefined;
+}
+
+/** Earlier releases recorded less of a violation, so its harm may have been estimated. */
+export function withAnyHarm({ harm: _, ...failedCheck }: FailedCheck): FailedCheck {
+  return failedCheck;
 }
 
 /** The name of the sub-rule, the invariant or the check, safe for a terminal. */

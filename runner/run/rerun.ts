@@ -6,7 +6,13 @@ import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { drain } from './drain.ts';
-import { decidingFailure, failureName, failuresIn, findFailure } from './failed-check.ts';
+import {
+  failureName,
+  failuresIn,
+  findFailure,
+  headlineCheck,
+  withAnyHarm,
+} from './failed-check.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
 
@@ -59,14 +65,14 @@ export function stopReasonOf({ verdict, endedEarly }: RunSummary): EarlyEndReaso
 export function recurrenceOf(saved: RunSummary, checks: readonly CheckResult[]): Recurrence {
   const { verdict, cause } = compose(checks);
   const now = verdict === 'valid' ? verdict : `${verdict} (${oneLine(cause)})`;
-  const failedCheck = decidingFailure(saved);
+  const failedCheck = headlineCheck(saved);
   if (failedCheck === undefined) {
     const reproduced = verdict === saved.verdict;
     const change = reproduced ? 'is still' : `was ${saved.verdict} and is now`;
     return { verdict, reproduced, outcome: `the run ${change} ${now}` };
   }
   const name = failureName(failedCheck);
-  if (findFailure(failedCheck, { failures: failuresIn(checks, 0) }) === undefined) {
+  if (findFailure(withAnyHarm(failedCheck), { failures: failuresIn(checks, 0) }) === undefined) {
     const outcome = `${name} does not fail again: the run is ${now}`;
     return { verdict, reproduced: false, outcome };
   }

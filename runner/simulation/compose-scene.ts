@@ -3,6 +3,7 @@ import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
 import type { LeaderTerm, TimestampRun } from '../../cluster/inspect/leadership.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { LeaderPeriod, Scene, SceneStep } from '../../reports/model/run-report.ts';
+import { checksOfWorstFailure } from '../phases/worst-failure.ts';
 
 /** Label for a period of PD leadership, which has no Raft term here. */
 const PD_LEADER = 'leader';
@@ -14,7 +15,7 @@ export function composeScene(
   checks: readonly CheckResult[],
   cluster: Pick<SimulatedCluster, 'leadership'>,
 ): Scene | undefined {
-  const { evidence, atUs } = decidingCheck(checks) ?? {};
+  const { evidence, atUs } = decidingCheck(checksOfWorstFailure(checks)) ?? {};
   if (evidence === undefined || atUs === undefined) return undefined;
   const { component, region = 0 } = evidence;
   const { leaders, borders, leases, issues } = cluster.leadership(region);

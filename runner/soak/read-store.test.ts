@@ -74,10 +74,10 @@ test('a soak has the content of its summary, and links to the runs that it still
     ],
   });
   expect(indexed?.failures.slice(0, 2)).toMatchObject([
-    { seeds: ['10'], isSaved: false, links: {} },
-    { cause: 'summed to -298, not 0, at 0:00:09', isSaved: true },
+    { seeds: ['10'], runDir: '' },
+    { cause: 'summed to -298, not 0, at 0:00:09', runDir: run },
   ]);
-  expect(indexed?.failures[1]?.links).toEqual({ 9: `soak/${indexed?.name}/${run}/report.html` });
+  expect(indexed?.links).toEqual({ 9: `soak/${indexed?.name}/${run}/report.html` });
 });
 
 test('a soak outside the store is listed once, with special characters in its link escaped', () => {

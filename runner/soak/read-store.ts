@@ -5,21 +5,20 @@ import { linkTo } from '../../reports/link.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type {
   Indexed,
-  IndexedFailure,
   IndexedRun,
   IndexedSoak,
   StoreIndex,
 } from '../../reports/model/store-index.ts';
 import { testedByRun } from '../../reports/target-name.ts';
 import { shortened } from '../../reports/text/terminal.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { signaturesOf } from '../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
-import { shownFailure } from './shown-failure.ts';
+import { linksOfFailures } from './failure-links.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import { describeNotSeen, readSummary } from './soak-history.ts';
-import type { SoakReport } from './soak-report.ts';
 import { rowsOfSoak } from './soak-rows.ts';
 import { targetOfSoak } from './soak-target.ts';
 import { testedBySoak } from './soak-totals.ts';
@@ -82,6 +81,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
     wallSeconds: summary?.wallSeconds ?? 0,
     configuration: `${options.preset}, ${nemeses}`,
     commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
+    ...(versions.ciRun && { ciRun: versions.ciRun }),
     signature: signaturesOf(summary?.violations).signature,
     ...(summary?.violations && { violations: summary.violations.map(withShortCause) }),
     ...(defects === undefined ? {} : { defects }),
@@ -93,7 +93,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
 
 function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
   const { path, record } = soak;
-  const { commit } = record.versions;
+  const { commit, ciRun } = record.versions;
   const report = readSummary(soak);
   const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
@@ -111,8 +111,11 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     seeds: record.seeds,
     runTimeUs: record.plan.swarm.runTime.toUs,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
+    ...(ciRun && { ciRun }),
     harms: report?.harms ?? [],
-    failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],
+    failures: report?.failures.map((failure) => indexFailure(soak, failure)) ?? [],
+    earlierSoaks: report?.earlierSoaks ?? 0,
+    links: report ? linksOfFailures({ ...report, folder: path }, out) : {},
     notSeen: (report?.notSeen ?? []).map((one) => ({
       signature: one.signature,
       ...(one.also && { also: one.also }),
@@ -124,23 +127,18 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
   };
 }
 
-function indexFailure(
-  out: string,
-  soak: SoakFolder,
-  report: SoakReport,
-  failure: FailureGroup,
-): IndexedFailure {
+function indexFailure(soak: SoakFolder, failure: FailureGroup): FailureGroup {
   const { headline: _, smallest, ...group } = failure;
   const isSaved = group.runDir !== '' && existsSync(soak.file(group.runDir));
-  const brief = {
+  return {
     ...group,
     violations: group.violations.map(withShortCause),
+    runDir: isSaved ? group.runDir : '',
     command: isSaved && smallest ? smallest.command : group.command,
   };
-  return { ...shownFailure({ ...report, folder: soak.path }, brief, out), isSaved };
 }
 
 /** The index has thousands of violations, and links to their whole text. */
-function withShortCause<Seen extends { readonly cause: string }>(violation: Seen): Seen {
+function withShortCause(violation: Violation): Violation {
   return { ...violation, cause: shortened(violation.cause, CAUSE_CHARS) };
 }

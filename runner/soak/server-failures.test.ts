@@ -10,7 +10,7 @@ import {
   UNATTRIBUTED,
 } from '../../checker/contract/execution.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
-import { KnownCauses } from '../../reports/failures/novelty.ts';
+import { KnownFailures } from '../../reports/failures/novelty.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { logOf } from '../../testing/servers/sample-logs.ts';
@@ -111,7 +111,7 @@ function unexpectedIn({ findings }: Pick<ContractSummary, 'findings'>): string[]
     .sort();
 }
 
-function soakOf(summary: ReturnType<typeof summaryOf>, known?: KnownCauses): FailureGroup[] {
+function soakOf(summary: ReturnType<typeof summaryOf>, known?: KnownFailures): FailureGroup[] {
   const seed = sampleResult('1', {
     outcome: summary.verdict,
     violations: violationsOfRun(summary),
@@ -121,7 +121,7 @@ function soakOf(summary: ReturnType<typeof summaryOf>, known?: KnownCauses): Fai
     seededDefects: [],
     known,
     toleratesUnknown: false,
-  });
+  }).failures;
 }
 
 test('each unexpected failure fails the run, is in its result, and is new the next night', () => {
@@ -157,7 +157,7 @@ test('each unexpected failure fails the run, is in its result, and is new the ne
     );
     const since = { soak: 'earlier', startedAt: '2026-01-01' };
     const earlier = summaryOf(others);
-    const known = new KnownCauses();
+    const known = new KnownFailures();
     for (const { violations } of soakOf(earlier)) known.add(violations, since);
     const newIn = (night: typeof summary): number =>
       soakOf(night, known).filter(({ knownSince }) => !knownSince).length;

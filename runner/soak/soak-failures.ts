@@ -4,19 +4,15 @@ import { join } from 'node:path';
 import { quoted } from '../../base/format-command.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { causeKeyOf } from '../../reports/failures/cause-key.ts';
-import {
-  type GroupedFailure,
-  groupFailures,
-  type Occurrence,
-} from '../../reports/failures/group.ts';
-import type { KnownCauses } from '../../reports/failures/novelty.ts';
-import { harmsOf, worstFailureFirst } from '../../reports/failures/rank.ts';
-import type { FailureGroup } from '../../reports/model/failure-group.ts';
+import { groupFailures } from '../../reports/failures/group.ts';
+import type { KnownFailures } from '../../reports/failures/novelty.ts';
+import { harmsOf, worstFailureFirst, worstFirst, worstOf } from '../../reports/failures/rank.ts';
+import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
 import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
 import { harmsData } from '../../rules/harm.ts';
 import { keyOf } from '../../rules/identity.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { portablePath } from '../settings/project-path.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
@@ -33,35 +29,54 @@ export interface FailureContext {
   /** The folder of the soak. */
   readonly path: string;
   readonly seededDefects: readonly string[];
-  /** The causes of earlier soaks. */
-  readonly known: KnownCauses | undefined;
+  /** The failures of earlier nights. */
+  readonly known: KnownFailures | undefined;
   /** Whether its unknown seeds are within `--max-unknown`. */
   readonly toleratesUnknown: boolean;
 }
 
+/** The part of a failure in one seed. */
+interface FailedSeed {
+  readonly run: SeedResult;
+  readonly violations: ViolationGroup;
+}
+
+/** The failures in their order, and the harms of all violations, also of expected ones. */
 export function failuresOfSoak(
   results: readonly SeedResult[],
   context: FailureContext,
-): FailureGroup[] {
+): { readonly failures: FailureGroup[]; readonly harms: HarmSummary[] } {
   const failed = results.filter(({ outcome }) => outcome !== 'valid');
-  return groupFailures(failed, (violation) => context.known?.since(violation) !== undefined)
-    .map((failure) => groupOf(failure, context))
-    .sort(worstFailureFirst);
+  const runs = new Map(failed.map((run) => [run.seed, run]));
+  const isKnown = (failure: ViolationGroup): boolean => context.known?.since(failure) !== undefined;
+  const ranked = groupFailures(failed.map(seenIn), isKnown)
+    .map((failure) => {
+      const seeds = seedsOf(failure, runs);
+      const all = seeds.flatMap(({ violations }) => violations);
+      return { group: groupOf(failure, seeds, context), all };
+    })
+    .sort((a, b) => worstFailureFirst(a.group, b.group));
+  const expected = violationsOfSeeds(results).filter(({ isExpected }) => isExpected);
+  return {
+    failures: ranked.map(({ group }) => group),
+    harms: harmsOf([...ranked.map(({ all }) => all), expected]),
+  };
 }
 
 /** The violations of some seeds, each with its seed; those of the better examples first. */
 export function violationsOfSeeds(results: readonly SeedResult[]): Violation[] {
   const harmed = results.filter(({ violations }) => violations !== undefined);
-  return harmed.sort(betterExampleFirst).flatMap((run) => seenIn(run, run.violations ?? []));
+  return harmed.sort(betterExampleFirst).flatMap(seenIn);
 }
 
-/** Each identity once, with its first example. */
+/** Each identity once with each of its harms, and with its first example. */
 export function distinct(violations: readonly Violation[]): Violation[] {
-  return [...groupBy(violations, keyOf).values()].map(([first]) => first);
+  const alike = groupBy(violations, (one) => `${keyOf(one)}\n${one.harm}`);
+  return [...alike.values()].map(([first]) => first);
 }
 
-function seenIn(run: SeedResult, violations: readonly Violation[]): Violation[] {
-  return violations.map((one) => ({ ...one, seed: run.seed, runDir: run.runDir }));
+function seenIn({ violations = [], seed, runDir }: SeedResult): Violation[] {
+  return violations.map((one) => ({ ...one, seed, runDir }));
 }
 
 /** The run to investigate was saved, and is short. */
@@ -73,33 +88,48 @@ export function betterExampleFirst(a: SeedResult, b: SeedResult): number {
   );
 }
 
-/** The page of a run shows the failure that has decided its verdict. */
-function isDeciding({ run, violations }: Occurrence<SeedResult>): boolean {
-  return violations.some((one) => one === run.violations?.[0]);
+/** The page of a run shows the failure that has decided its verdict, and `shrink` follows it. */
+function isDeciding({ run, violations }: FailedSeed): boolean {
+  return includes(violations, run.violations?.[0]);
 }
 
-function groupOf(failure: GroupedFailure<SeedResult>, context: FailureContext): FailureGroup {
-  const { path, seededDefects, known, toleratesUnknown } = context;
-  const key = causeKeyOf(failure[0].cause);
-  const isOther = ({ cause }: Occurrence<SeedResult>): boolean => causeKeyOf(cause) !== key;
-  const occurrences = failure.toSorted(
-    (a, b) =>
-      OUTCOMES.indexOf(b.run.outcome) - OUTCOMES.indexOf(a.run.outcome) ||
-      Number(a.run.runDir === '') - Number(b.run.runDir === '') ||
-      Number(isDeciding(b)) - Number(isDeciding(a)) ||
-      Number(isOther(a)) - Number(isOther(b)) ||
-      betterExampleFirst(a.run, b.run),
-  ) as GroupedFailure<SeedResult>;
-  const [example] = occurrences;
+function includes(violations: readonly Violation[], wanted: Violation | undefined): boolean {
+  return wanted !== undefined && violations.some((one) => keyOf(one) === keyOf(wanted));
+}
+
+/** The seed to look at comes first. It has the worst violation, so the headline names it too. */
+function seedsOf(failure: ViolationGroup, runs: ReadonlyMap<string, SeedResult>): FailedSeed[] {
+  const key = causeKeyOf(failure[0]);
+  const hasOtherCause = ({ violations: [cause] }: FailedSeed): boolean => causeKeyOf(cause) !== key;
+  return [...groupBy(failure, ({ seed = '' }) => seed)]
+    .map(([seed, violations]) => ({ run: runs.get(seed) as SeedResult, violations }))
+    .sort(
+      (a, b) =>
+        worstFirst(worstOf(a.violations), worstOf(b.violations)) ||
+        OUTCOMES.indexOf(b.run.outcome) - OUTCOMES.indexOf(a.run.outcome) ||
+        Number(a.run.runDir === '') - Number(b.run.runDir === '') ||
+        Number(isDeciding(b)) - Number(isDeciding(a)) ||
+        Number(hasOtherCause(a)) - Number(hasOtherCause(b)) ||
+        betterExampleFirst(a.run, b.run),
+    );
+}
+
+function groupOf(
+  failure: ViolationGroup,
+  failedSeeds: readonly FailedSeed[],
+  { path, seededDefects, known, toleratesUnknown }: FailureContext,
+): FailureGroup {
+  const key = causeKeyOf(failure[0]);
+  const [example] = failedSeeds as [FailedSeed];
   const { outcome, verdict, command, runDir, headline, earlierSeeds } = example.run;
   const { signature, check, cause } = shownIn(example);
-  const seen = occurrences.flatMap(({ run, violations }) => seenIn(run, violations));
-  const harms = harmsOf(seen);
-  const seeds = [...new Set(occurrences.map(({ run }) => run.seed))];
-  const also = new Set(occurrences.map((one) => shownIn(one).signature));
+  const seen = failedSeeds.flatMap(({ violations }) => violations);
+  const harms = harmsOf([seen]);
+  const seeds = failedSeeds.map(({ run }) => run.seed);
+  const also = new Set(failedSeeds.map((one) => shownIn(one).signature));
   also.delete(signature);
-  const knownSince = known?.since(failure[0].cause);
-  const { acceptable, ...advice } = adviceOf(occurrences.map(adviceOn));
+  const knownSince = known?.since(failure);
+  const { acceptable, ...advice } = adviceOf(failedSeeds.map(adviceOn));
   const report = join(path, runDir, FILES.html);
   return {
     signature,
@@ -127,21 +157,22 @@ function groupOf(failure: GroupedFailure<SeedResult>, context: FailureContext): 
 }
 
 /** The violation that stands for a failure in one run. */
-function shownIn(occurrence: Occurrence<SeedResult>): Violation {
-  const { run, cause } = occurrence;
+function shownIn(seed: FailedSeed): Violation {
+  const { run, violations } = seed;
+  const [cause] = violations;
   const [deciding = cause] = run.violations ?? [];
-  return isDeciding(occurrence) ? { ...deciding, check: run.check, cause: run.cause } : cause;
+  return isDeciding(seed) ? { ...deciding, check: run.check, cause: run.cause } : cause;
 }
 
 /** The lines that accept one failure must not accept another of the same run. */
-function adviceOn({ run, violations }: Occurrence<SeedResult>): FailureAdvice {
+function adviceOn({ run, violations }: FailedSeed): FailureAdvice {
   const accepts = (some: readonly Violation[], entry: string): boolean =>
     some.some((one) => isListed(entryOf(one), [entry]));
   // A finding has further entries, for what it hides and for the other symptoms of its defect.
   const firstFinding = run.violations?.find(({ finding, isExpected }) => finding && !isExpected);
   const ownsRest = (entry: string): boolean => {
     const owner = (identityInEntry(entry).finding && firstFinding) ?? run.violations?.[0];
-    return violations.some((one) => one === owner) && !accepts(run.violations ?? [], entry);
+    return includes(violations, owner) && !accepts(run.violations ?? [], entry);
   };
   const own = (entries: readonly string[] = []): string[] =>
     entries.filter((entry) => accepts(violations, entry) || ownsRest(entry));

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { ifPossible } from '../../base/if-possible.ts';
-import { describeNight, KnownCauses } from '../../reports/failures/novelty.ts';
+import { isSameNight, type NightStamp } from '../../reports/failures/night.ts';
+import { describeNight, KnownFailures } from '../../reports/failures/novelty.ts';
 import { worstFailureFirst } from '../../reports/failures/rank.ts';
 import type { FailureGroup, KnownSince } from '../../reports/model/failure-group.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
@@ -27,14 +28,15 @@ const RECENT_MS = 14 * 86_400_000;
 /** The failures of the earlier soaks of a store. */
 export interface SoakHistory {
   readonly soaks: number;
-  readonly known: KnownCauses;
+  readonly known: KnownFailures;
   /** Those that this soak could meet again, the latest first. */
   readonly recent: readonly (readonly [FailureGroup, lastSeen: KnownSince])[];
 }
 
 /**
- * Reads the summaries of the soaks that began before this one, except its own shards. A summary
- * passes on since when its failures were known, so that date outlives the soak that set it.
+ * Reads the summaries of the soaks that began before this one, except its own shards. Only those of
+ * earlier nights make a failure known. A summary passes on since when its failures were known, so
+ * that date outlives the soak that set it.
  */
 export function historyBefore(out: string, { path, record }: SoakFolder): SoakHistory {
   const earlier = SoakFolder.all(out)
@@ -42,15 +44,14 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
     .flatMap(summarised)
     .filter(([{ record: other }]) => other.startedAt < record.startedAt)
     .filter(([{ record: other }]) => other.shard === undefined || other.seeds !== record.seeds);
-  const { bugs = [] } = record.plan.swarm.pins;
-  // A seeded defect explains no failure of a soak that lacks it.
-  const relevant = earlier.filter(([{ record: other }]) =>
-    (other.plan.swarm.pins.bugs ?? []).every((bug) => bug === NONE || bugs.includes(bug)),
-  );
-  const known = new KnownCauses();
+  const relevant = earlier.filter(([other]) => isOfEarlierNight(other.record, record));
+  const stored = new Set(earlier.map(([other]) => other.record.startedAt));
+  const known = new KnownFailures();
   for (const [folder, { failures }] of relevant) {
-    for (const { violations, knownSince } of failures)
-      known.add(violations, knownSince ?? sinceOf(folder));
+    for (const { violations, knownSince } of failures) {
+      const isPassedOn = knownSince !== undefined && !stored.has(knownSince.startedAt);
+      known.add(violations, isPassedOn ? knownSince : sinceOf(folder));
+    }
   }
   const recent = relevant
     .filter(([other]) => isComparable(other.record, record))
@@ -59,6 +60,21 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
       failures.flatMap((one) => (one.isTolerated ? [] : [[one, sinceOf(folder)] as const])),
     );
   return { soaks: earlier.length, known, recent };
+}
+
+/**
+ * Seeded defects stand for a change of the database. So a soak with fewer of them is an earlier
+ * night whenever it ran, and one with others explains no failure of a soak that lacks them.
+ */
+function isOfEarlierNight(earlier: SoakRecord, record: SoakRecord): boolean {
+  const [before, now] = [seededDefectsOf(earlier), seededDefectsOf(record)];
+  if (!before.every((name) => now.includes(name))) return false;
+  const timeOf = ({ startedAt, versions }: SoakRecord): NightStamp => ({ startedAt, ...versions });
+  return before.length < now.length || !isSameNight(timeOf(earlier), timeOf(record));
+}
+
+function seededDefectsOf({ plan }: SoakRecord): string[] {
+  return (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
 }
 
 /** A soak of another case or target says nothing about whether a failure is gone. */
@@ -79,13 +95,13 @@ export function notSeenIn(
   violations: readonly Violation[],
   { recent }: SoakHistory,
 ): EarlierFailure[] {
-  const seen = new KnownCauses<{ readonly startedAt: string }>();
-  seen.add(violations, { startedAt: '' });
+  const seen = new KnownFailures<{ readonly startedAt: string }>();
+  for (const one of violations) seen.add([one], { startedAt: '' });
   // An earlier release may have stored the same failure without its variant.
   const names = new Set(violations.flatMap((one) => [one.rule, entryOf(one)]));
   return recent.flatMap(([failure, lastSeen]) => {
     const isSeen = failure.violations.some(
-      (one) => seen.mayInclude(one) || names.has(entryOf(one)),
+      (one) => seen.mayIncludeCause(one) || names.has(entryOf(one)),
     );
     seen.add(failure.violations, lastSeen);
     const { signature, also, check, cause } = failure;

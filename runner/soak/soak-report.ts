@@ -4,7 +4,6 @@ import { count, counted } from '../../base/counted.ts';
 import { formatCommand, quoted } from '../../base/format-command.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { addCounters, countNames } from '../../checker/counters.ts';
-import { harmsOf } from '../../reports/failures/rank.ts';
 import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
@@ -175,7 +174,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
-  const failures = failuresOfSoak(results, {
+  const { failures, harms } = failuresOfSoak(results, {
     path: folder.path,
     seededDefects,
     known: history?.known,
@@ -207,7 +206,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
     wallSeconds: end.wallSeconds,
     speedMedian: speeds.length === 0 ? 0 : median(speeds),
-    harms: harmsOf(violations),
+    harms,
     failures,
     ...expectedOfSoak(results),
     ...(expectedViolations.length > 0 && { expectedViolations }),

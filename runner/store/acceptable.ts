@@ -3,11 +3,12 @@
  * keeps a run from finishing. A user can still list both.
  */
 import { harmOf } from '../../checker/catalogue.ts';
+import { canExplain } from '../../reports/failures/attribute.ts';
 import { groupFailures } from '../../reports/failures/group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
 import { cutsRunShort } from '../../rules/catalogue/index.ts';
 import { harmsData } from '../../rules/harm.ts';
-import type { Violation } from '../../rules/violation.ts';
+import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { entryOf, identityInEntry, isListed } from './signatures/entry.ts';
 
 /** Whether an entry could accept damage to data, whatever its violations have done so far. */
@@ -20,10 +21,10 @@ export function acceptableOf(
   unexpected: readonly string[] = [],
   violations: readonly Violation[],
 ): Pick<FailureAdvice, 'acceptable'> {
-  const withheld = groupFailures([{ violations }])
-    .map((failure) => failure.flatMap((occurrence) => occurrence.violations))
-    .filter((own) => own.some(({ harm }) => harmsData(harm)))
-    .flatMap((own) => own.map(entryOf));
+  const damage = violations.filter(({ harm, isExpected }) => harmsData(harm) && !isExpected);
+  const mayHaveCaused = ([cause, ...others]: ViolationGroup): boolean =>
+    damage.some((one) => [cause, ...others].includes(one) || canExplain(cause, one));
+  const withheld = groupFailures([violations]).filter(mayHaveCaused).flat().map(entryOf);
   const acceptable = unexpected.filter(
     (entry) =>
       !acceptsDataHarm(entry) &&

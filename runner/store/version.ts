@@ -20,11 +20,13 @@ export const TRACE_VERSION = 9;
 /** The versions of this process, which are saved with each run. */
 export function versions(): Versions {
   const { GITHUB_SHA: onGithub, CI_COMMIT_SHA: commit = onGithub } = process.env;
+  const { GITHUB_RUN_ID: runOnGithub, CI_PIPELINE_ID: ciRun = runOnGithub } = process.env;
   return {
     wavetank: wavetankVersion(),
     node: process.version,
     trace: TRACE_VERSION,
     ...(commit === undefined ? {} : { commit }),
+    ...(ciRun === undefined ? {} : { ciRun }),
     machine: describeMachine(),
   };
 }

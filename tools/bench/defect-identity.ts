@@ -99,6 +99,8 @@ async function soak(
   const seeds = `${firstSeed}..${firstSeed + SEEDS_PER_NIGHT - 1}`;
   const flags = [`--bug=${defects}`, `--seeds=${seeds}`, `--out=${store}`, '--no-shrink', '--json'];
   const { stdout } = await execa(process.execPath, [program, 'soak', '--jobs=1', ...flags], {
+    // Soaks of one run of CI would be one night.
+    env: { CI_PIPELINE_ID: seeds },
     reject: false,
   });
   return JSON.parse(stdout) as SoakReport;

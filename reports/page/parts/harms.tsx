@@ -1,12 +1,18 @@
 import type { JSX } from 'preact';
 import { describeExtent, evidenceOfHarm } from '../../failures/describe.ts';
-import type { ShownFailure } from '../../model/failure-group.ts';
+import type { FailureGroup } from '../../model/failure-group.ts';
 import { asSentence, short } from '../../wording.ts';
 
+interface HarmsProps {
+  readonly failure: FailureGroup;
+  /** The reports of its soak, by seed. */
+  readonly links: Readonly<Record<string, string>>;
+}
+
 /** Each harm of a failure, with a link to the seed that shows it. */
-export function Harms({ failure }: { readonly failure: ShownFailure }): JSX.Element {
+export function Harms({ failure, links }: HarmsProps): JSX.Element {
   const items = failure.harms.map((harm) => {
-    const link = failure.links[harm.seed ?? ''];
+    const link = links[harm.seed ?? ''];
     const extent = asSentence(describeExtent(harm));
     return (
       <li>

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { githubNoteOfRun } from '../../ci/github.ts';
 import { describeLead } from '../../failures/describe.ts';
-import { harmsOf } from '../../failures/rank.ts';
+import { harmsOfRun } from '../../failures/of-run.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
 import { rowsOfRun } from '../../run-rows.ts';
-import { describeAllHarms, type HarmLine, leadOfRun } from '../../run-title.ts';
+import { describeAllHarms, leadOfRun, type RunLead } from '../../run-title.ts';
 import { warningsOf } from '../../run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
 import { targetName } from '../../target-name.ts';
@@ -28,7 +28,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const time = lengthOfRun(summary).brief;
   const context = `${summary.case} on ${targetName(summary)} · seed ${summary.seed} · ${time}`;
   const pending = pendingTrace(report);
-  const worst = describeLead(harmsOf(summary.violations ?? []));
+  const worst = describeLead(harmsOfRun(summary.violations ?? []));
   const { harms, relation } = leadOfRun(summary);
   const { symptom = '' } = headline ?? {};
   const isSymptomUnsaid = symptom !== '' && !harms.some((one) => one.sentence.startsWith(symptom));
@@ -104,7 +104,7 @@ function FirstSeen({ report, view }: Pick<Run, 'report' | 'view'>): JSX.Element 
   );
 }
 
-function harmLine({ harm, sentence }: HarmLine): JSX.Element {
+function harmLine({ harm, sentence }: RunLead['harms'][number]): JSX.Element {
   return (
     <p class="harm">
       {asSentence(harm)}: {short(sentence)}

@@ -8,7 +8,8 @@
  * A run checks a sample of its responses, and the replay checks all: near a cause, and from the
  * start for a symptom. If that finds an earlier violation, it becomes the headline, and is traced
  * in a second replay. So does another violated rule that names a faulty step, if the replay of a
- * symptom finds none.
+ * symptom finds none. If data was damaged, such a step is only a suspect unless it shares a
+ * transaction or a key with the symptom.
  *
  * For a client that does not recover, the replay follows its statement, the request that it
  * retries, and the lock holder or leader that this waits for. For a wrong result, it audits TiDB's
@@ -58,6 +59,7 @@ import { idEvents, leaderEvents, nodeEvents } from './node-events.ts';
 import { pointEvents } from './point-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
 import { SURROUNDING_STEPS, Surroundings } from './surroundings.ts';
+import { isLinked } from './traced-link.ts';
 import { transactionEvents } from './transaction-events.ts';
 
 /** More omitted events than this are the retries of a long wait, which nobody reads. */
@@ -169,7 +171,10 @@ export async function retrace(
   const ofCause = failureAt(failure, cause);
   const traced = await retrace({ ...request, failure: ofCause }, drain);
   const headline = { stepAtUs: ofCause.atUs, ...(traced?.headline ?? ofCause.headline) };
-  return { ...traced, headline: { ...headline, symptom: failure.headline.sentence } };
+  if (isLinked(failure.headline.evidence, headline.evidence, failure))
+    return { ...traced, headline: { ...headline, symptom: failure.headline.sentence } };
+  const evidence = { ...ofCause.headline.evidence, ...headline.evidence, kind: 'suspect' } as const;
+  return { ...traced, headline: { ...failure.headline, evidence, suspect: headline.sentence } };
 }
 
 /** The first violation of the replay that precedes the failure, and says more about it. */

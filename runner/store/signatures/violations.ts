@@ -5,6 +5,8 @@ import { type CheckResult, violationsOf } from '../../../checker/checker.ts';
 import type { BriefFinding } from '../../../checker/contract/finding.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
 import { checkOf } from '../../../rules/catalogue/index.ts';
+import { type Evidence, shareTransaction } from '../../../rules/evidence.ts';
+import { harmsData } from '../../../rules/harm.ts';
 import { keyOf, type ViolationIdentity } from '../../../rules/identity.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { identityInEntry } from './entry.ts';
@@ -17,6 +19,9 @@ export interface CheckedRun extends Pick<CheckResult, 'verdict' | 'cause'> {
   readonly checks: readonly Omit<CheckResult, 'examined' | 'unit'>[];
   readonly findings?: readonly BriefFinding[] | undefined;
 }
+
+/** The check of a violation that only the recorded replay has seen. */
+export const REPLAY = 'replay';
 
 type Facts = Pick<Violation, 'check' | 'cause'> & {
   readonly [Name in 'harm' | 'component' | 'atUs']?: Violation[Name] | undefined;
@@ -44,7 +49,7 @@ export function violationsOfRun(run: CheckedRun): Violation[] {
   const ofFindings = findings.map(ofFinding);
   const all = [
     ...(verdict === 'unknown' ? [withoutVerdict(deciding[0]?.name ?? 'run', cause)] : []),
-    ...ordered.flatMap(ofCheck),
+    ...withLinks(ordered.flatMap(ofCheck)),
     ...ofFindings.filter(({ isExpected }) => !isExpected),
     ...checks.flatMap(expectedOfCheck),
   ];
@@ -67,19 +72,32 @@ export function withTracedCause(
   if (rule === undefined || violations.some(({ isTraced }) => isTraced)) return violations;
   const listed = violations.find((one) => one.rule === rule && !one.isExpected);
   if (listed) return violations.map((one) => (one === listed ? { ...one, isTraced: true } : one));
-  const facts = { check: 'replay', cause: sentence, component: evidence?.component };
+  const facts = { check: REPLAY, cause: sentence, component: evidence?.component };
   return [...violations, { ...summaryOf({ rule }, facts), isTraced: true }];
 }
 
-function ofCheck(check: CheckedRun['checks'][number]): Violation[] {
+type WithEvidence = readonly [Violation, Evidence | undefined];
+
+/** Links damaged data to the first other violation by one of its transactions. */
+function withLinks(all: readonly WithEvidence[]): Violation[] {
+  return all.map(([violation, evidence]) => {
+    if (!harmsData(violation.harm)) return violation;
+    const [linked] =
+      all.find(([other, its]) => other !== violation && shareTransaction(evidence, its)) ?? [];
+    return linked === undefined ? violation : { ...violation, linkedTo: linked.signature };
+  });
+}
+
+function ofCheck(check: CheckedRun['checks'][number]): WithEvidence[] {
   const { name, verdict, cause } = check;
   const stated = violationsOf(check);
   // The earliest releases stored only the name of the check and its sentence.
   if (verdict === 'invalid' && stated.length === 0)
-    return [summaryOf(identify({ name, cause }), { check: name, cause })];
+    return [[summaryOf(identify({ name, cause }), { check: name, cause }), undefined]];
   return stated.map((one) => {
     const facts = { check: name, cause: one.cause, harm: one.harm, atUs: one.atUs };
-    return summaryOf(identify({ name, ...one }), { ...facts, component: one.evidence?.component });
+    const component = one.evidence?.component;
+    return [summaryOf(identify({ name, ...one }), { ...facts, component }), one.evidence];
   });
 }
 

@@ -73,7 +73,7 @@ export function upgradedSoakSummary<Summary extends StoredSummary>(stored: Summa
   return {
     ...stored,
     failures,
-    harms: harmsOf([...failures.flatMap(({ violations }) => violations), ...expectedViolations]),
+    harms: harmsOf([...failures.map(({ violations }) => violations), expectedViolations]),
     ...(expectedViolations.length > 0 && { expectedViolations }),
     ...(coverage?.passedSeeds && { counters: countersOfSoak(coverage) }),
   };
@@ -98,7 +98,7 @@ function upgradedFailure(group: FailureGroup): FailureGroup {
   const violations = violationsIn(group).map((one, at) =>
     seed !== undefined && (at === 0 || count === 1) ? { ...one, seed, runDir } : one,
   );
-  const harms = harmsOf(violations);
+  const harms = harmsOf([violations]);
   return {
     ...group,
     harms,

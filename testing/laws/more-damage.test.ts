@@ -1,0 +1,65 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { compareFailures } from '../../reports/comparison/compare-failures.ts';
+import { HARMS, type Harm, harmsData } from '../../rules/harm.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { type DrawnSoak, drawnRun, drawnSoak, withNights } from './generated-nights.ts';
+
+const DRAWS = { seed: 132, numRuns: 60 };
+
+const harmsIn = ({ harms }: Pick<SoakReport, 'harms'>): Harm[] => harms.map(({ harm }) => harm);
+
+const newHarmsIn = ({ failures }: SoakReport): Harm[] =>
+  failures.filter(({ knownSince }) => knownSince === undefined).flatMap(harmsIn);
+
+describe('law 2: more damage never gives a milder result', () => {
+  test('a harm that no earlier night had is new, and has appeared, whatever else is known', () => {
+    const law = (before: DrawnSoak, tonight: DrawnSoak): void =>
+      withNights((nights) => {
+        const [a, b] = [nights.add(1, before), nights.add(2, tonight)];
+        const added = harmsIn(b).filter((harm) => !harmsIn(a).includes(harm));
+        expect(newHarmsIn(b)).toEqual(expect.arrayContaining(added));
+        const changes = compareFailures({ ...a, expected: [] }, { ...b, expected: [] });
+        const appeared = changes.filter(({ change }) => change === 'appeared').flatMap(harmsIn);
+        expect(appeared).toEqual(expect.arrayContaining(added));
+      });
+    fc.assert(fc.property(drawnSoak, drawnSoak, law), DRAWS);
+  });
+
+  test('further violations neither soften the headline nor make new damage to data known', () => {
+    const property = fc.property(drawnSoak, drawnRun, drawnRun, (before, run, further) =>
+      withNights((nights) => {
+        nights.add(1, before);
+        const less = nights.add(2, [run]);
+        const more = nights.add(2, [[...new Set([...further, ...run])]], 'ledger');
+        const rankOf = (soak: SoakReport): number => HARMS.indexOf(harmsIn(soak)[0] as Harm);
+        expect(rankOf(more)).toBeLessThanOrEqual(rankOf(less));
+        const damage = less.failures
+          .filter(({ knownSince, harms }) => !knownSince && harmsData(harms[0]?.harm))
+          .filter(({ violations }) => violations.every(({ harm }) => harmsData(harm)));
+        if (damage.length > 0) expect(newHarmsIn(more).some(harmsData)).toBe(true);
+      }),
+    );
+    fc.assert(property, DRAWS);
+  });
+
+  test('damaged data is not attributed to another failure without a traced link', () => {
+    const law = (runs: DrawnSoak): void =>
+      withNights((nights) => {
+        const { failures } = nights.add(1, runs);
+        const damaging = failures.filter((failure) => harmsIn(failure).some(harmsData));
+        const causes = damaging.map(({ violations: [cause] }) => cause);
+        expect(causes.filter((cause) => !harmsData(cause?.harm))).toEqual([]);
+      });
+    fc.assert(fc.property(drawnSoak, law), DRAWS);
+  });
+
+  test('a night that repeats the one before has nothing new', () => {
+    const law = (runs: DrawnSoak): void =>
+      withNights((nights) => {
+        nights.add(1, runs);
+        expect(newHarmsIn(nights.add(2, runs))).toEqual([]);
+      });
+    fc.assert(fc.property(drawnSoak, law), DRAWS);
+  });
+});
