@@ -13,12 +13,21 @@ export interface CommandExit {
  * load and compile everything again. For signals and worker processes, use `testing/program.ts`.
  * Throws if it prints a command or a flag that Wavetank would refuse.
  */
-export async function wavetankIn(folder: string, ...args: readonly string[]): Promise<CommandExit> {
+export function wavetankIn(folder: string, ...args: readonly string[]): Promise<CommandExit> {
+  return programIn(folder, 'wavetank', args);
+}
+
+/** Like `wavetankIn`, for a command that starts its workers from the script `program`. */
+export async function programIn(
+  folder: string,
+  program: string,
+  args: readonly string[],
+): Promise<CommandExit> {
   const { argv, stdout, stderr } = process;
   const before = process.cwd();
   const captured = [stdout, stderr].map(collect);
   process.chdir(folder);
-  process.argv = [process.execPath, 'wavetank'];
+  process.argv = [process.execPath, program];
   try {
     const exitCode = await commandLine(args);
     const [out = '', err = ''] = captured.map(({ text }) => text().replace(/\n$/, ''));

@@ -36,6 +36,7 @@ const ON_REQUEST: readonly string[] = [
   'long-recording',
   'long-defects',
   'long-identity',
+  'long-laws',
   'long-comparisons',
 ] satisfies ScenarioName[];
 
