@@ -55,7 +55,7 @@ export interface Violation extends ViolationIdentity {
   readonly isExpected?: true;
   /** Present if the replay of the run has traced the first violation to this one. */
   readonly isTraced?: true;
-  /** Of damaged data: the signature of another violation whose evidence has the same transaction. */
+  /** Of damaged data: the signature of another violation by the same transaction. */
   readonly linkedTo?: string;
   /** Its seed. Absent in a single run, and if an earlier release did not record it. */
   readonly seed?: string;

@@ -111,7 +111,7 @@ describe('damaged data', () => {
   const [LOCKS, LOST] = ['state.locks.selected', 'ledger.acked-present'];
   const traced = sampleViolation('requests.for-update-locks', { isTraced: true });
 
-  test('is a failure of its own beside a cause that could explain it, and takes the wrong reads', () => {
+  test('is a failure of its own beside a possible cause, and explains wrong reads', () => {
     const run = ['state.pd', 'ledger.total-zero', LOST];
     expect(failuresOf([run, run])).toEqual([`2 ${LOST}`, '2 state.pd']);
   });

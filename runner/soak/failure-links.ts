@@ -5,7 +5,7 @@ import { FILES, runsIn } from '../store/run-folder.ts';
 import { SOAK_FILES } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
 
-/** Links from a page in the folder `from` to the reports of the seeds that failures name, by seed. */
+/** Links from a page in the folder `from` to the reports that its failures name, by seed. */
 export function linksOfFailures(
   { folder, failures }: Pick<SoakReport, 'folder' | 'failures'>,
   from: string,

@@ -15,7 +15,7 @@ import { violationsOfRun } from '../../runner/store/signatures/violations.ts';
 import { sampleResult } from '../samples/sample-soak.ts';
 
 /** Causes and symptoms of every harm, each of another check but for the two invariants. */
-const DRAWN_RULES = [
+const POSSIBLE_RULES = [
   'state.pd',
   'state.locks.selected',
   'ledger.acked-present',
@@ -34,18 +34,21 @@ const DRAWN_RULES = [
 ] as const satisfies readonly RuleId[];
 
 /** The rules that one run violates, in order of time. */
-export type DrawnRun = readonly RuleId[];
-export type DrawnSoak = readonly DrawnRun[];
+export type FailingRules = readonly RuleId[];
+export type FailingSeeds = readonly FailingRules[];
 
-export const drawnRun: fc.Arbitrary<DrawnRun> = fc.uniqueArray(fc.constantFrom(...DRAWN_RULES), {
-  minLength: 1,
-  maxLength: 4,
-});
+export const failingRules: fc.Arbitrary<FailingRules> = fc.uniqueArray(
+  fc.constantFrom(...POSSIBLE_RULES),
+  {
+    minLength: 1,
+    maxLength: 4,
+  },
+);
 
-export const drawnSoak: fc.Arbitrary<DrawnSoak> = fc.array(drawnRun, { maxLength: 3 });
+export const failingSeeds: fc.Arbitrary<FailingSeeds> = fc.array(failingRules, { maxLength: 3 });
 
 /** No evidence names a transaction, so nothing links two of these violations. */
-export function checksOf(run: DrawnRun): CheckResult[] {
+export function checksOf(run: FailingRules): CheckResult[] {
   const all = run.map((rule, atUs) => {
     const evidence = { kind: 'symptom', expected: 'none', observed: 'one' } as const;
     return { ...violationOf(rule, atUs, { message: [rule], evidence }), cause: `${rule} failed` };
@@ -59,7 +62,7 @@ export function checksOf(run: DrawnRun): CheckResult[] {
   });
 }
 
-function resultOf(run: DrawnRun, seed: string): SeedResult {
+function resultOf(run: FailingRules, seed: string): SeedResult {
   const checks = checksOf(run);
   const [{ name: check, cause }] = checks as [CheckResult];
   const violations = violationsOfRun({ verdict: 'invalid', check, cause, checks });
@@ -72,7 +75,7 @@ export class GeneratedNights {
   private soaks = 0;
 
   /** The soaks of one night have different cases, and begin an hour apart. */
-  add(day: number, runs: DrawnSoak, name: 'all' | 'ledger' = 'all'): SoakReport {
+  add(day: number, runs: FailingSeeds, name: 'all' | 'ledger' = 'all'): SoakReport {
     const first = 100 * ++this.soaks;
     const path = join(this.out, 'soak', `${name}-${day}`);
     const swarm = { pins: {}, nemeses: [], runTime: SHORT_RUNS };

@@ -9,29 +9,29 @@ import { failureName, failuresIn } from '../../runner/run/failed-check.ts';
 import { readSoaks } from '../../runner/soak/read-store.ts';
 import {
   checksOf,
-  type DrawnRun,
-  type DrawnSoak,
-  drawnRun,
-  drawnSoak,
+  type FailingRules,
+  type FailingSeeds,
+  failingRules,
+  failingSeeds,
   withNights,
 } from './generated-nights.ts';
 
-const DRAWS = { seed: 132, numRuns: 60 };
+const SAMPLES = { seed: 132, numRuns: 60 };
 
 describe('law 3: every step keeps the headline', () => {
   test('`replay` and `shrink` follow the violation that heads the result', () => {
-    const law = (run: DrawnRun): void =>
+    const law = (run: FailingRules): void =>
       withNights((nights) => {
         const [headline] = nights.add(1, [run]).harms;
         const [followed] = failuresIn(checksOf(run), 0);
         expect(headline?.rules).toContain(followed && failureName(followed));
         expect(followed?.harm).toBe(headline?.harm);
       });
-    fc.assert(fc.property(drawnRun, law), DRAWS);
+    fc.assert(fc.property(failingRules, law), SAMPLES);
   });
 
   test('the check that decides a run has reported its worst failure', () => {
-    const law = (run: DrawnRun): void =>
+    const law = (run: FailingRules): void =>
       withNights((nights) => {
         const { check } = compose(checksOfWorstFailure(checksOf(run)));
         const { failures, harms } = nights.add(1, [run]);
@@ -40,11 +40,11 @@ describe('law 3: every step keeps the headline', () => {
           check,
         );
       });
-    fc.assert(fc.property(drawnRun, law), DRAWS);
+    fc.assert(fc.property(failingRules, law), SAMPLES);
   });
 
-  test('a soak, its first failure, the index and the comparison name one violation and seed', () => {
-    const law = (before: DrawnSoak, runs: DrawnSoak): void =>
+  test('a soak, its first failure, the index and the comparison name one violation', () => {
+    const law = (before: FailingSeeds, runs: FailingSeeds): void =>
       withNights((nights) => {
         const [a, b] = [nights.add(1, before), nights.add(2, runs)];
         fc.pre(b.verdict === 'invalid');
@@ -60,11 +60,11 @@ describe('law 3: every step keeps the headline', () => {
         expect(b.failures[0]?.seeds[0]).toBe(seed);
         expect(causesOf([], soaks.slice(0, 1))[0]?.harms[0]?.harm).toBe(harm);
       });
-    fc.assert(fc.property(drawnSoak, drawnSoak, law), DRAWS);
+    fc.assert(fc.property(failingSeeds, failingSeeds, law), SAMPLES);
   });
 
-  test('the first failure of a night has its headline, and counts the seeds of all its soaks', () => {
-    const law = (short: DrawnSoak, long: DrawnSoak): void =>
+  test('the first failure of a night has its headline, and the seeds of all its soaks', () => {
+    const law = (short: FailingSeeds, long: FailingSeeds): void =>
       withNights((nights) => {
         const reports = [nights.add(1, short), nights.add(1, long, 'ledger')];
         const { harms = [], failures = [] } =
@@ -74,11 +74,11 @@ describe('law 3: every step keeps the headline', () => {
           all.reduce((sum, { count }) => sum + count, 0);
         expect(total(failures)).toBe(total(reports.flatMap((report) => report.failures)));
       });
-    fc.assert(fc.property(drawnSoak, drawnSoak, law), DRAWS);
+    fc.assert(fc.property(failingSeeds, failingSeeds, law), SAMPLES);
   });
 
   test('"new" and "since" count nights, not the soaks of one night', () => {
-    const law = (runs: DrawnSoak): void =>
+    const law = (runs: FailingSeeds): void =>
       withNights((nights) => {
         fc.pre(runs.length > 0);
         nights.add(1, []);
@@ -90,6 +90,6 @@ describe('law 3: every step keeps the headline', () => {
         expect([sincesOn(2), sincesOn(3)]).toEqual([[undefined], ['2026-11-12']]);
         expect(latestOf({ runs: [], soaks: readSoaks(nights.out) })?.since).toMatch(/^2026-11-12/);
       });
-    fc.assert(fc.property(drawnSoak, law), { ...DRAWS, numRuns: 20 });
+    fc.assert(fc.property(failingSeeds, law), { ...SAMPLES, numRuns: 20 });
   });
 });

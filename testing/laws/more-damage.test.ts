@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { compareFailures } from '../../reports/comparison/compare-failures.ts';
 import { HARMS, type Harm, harmsData } from '../../rules/harm.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { type DrawnSoak, drawnRun, drawnSoak, withNights } from './generated-nights.ts';
+import { type FailingSeeds, failingRules, failingSeeds, withNights } from './generated-nights.ts';
 
-const DRAWS = { seed: 132, numRuns: 60 };
+const SAMPLES = { seed: 132, numRuns: 60 };
 
 const harmsIn = ({ harms }: Pick<SoakReport, 'harms'>): Harm[] => harms.map(({ harm }) => harm);
 
@@ -14,7 +14,7 @@ const newHarmsIn = ({ failures }: SoakReport): Harm[] =>
 
 describe('law 2: more damage never gives a milder result', () => {
   test('a harm that no earlier night had is new, and has appeared, whatever else is known', () => {
-    const law = (before: DrawnSoak, tonight: DrawnSoak): void =>
+    const law = (before: FailingSeeds, tonight: FailingSeeds): void =>
       withNights((nights) => {
         const [a, b] = [nights.add(1, before), nights.add(2, tonight)];
         const added = harmsIn(b).filter((harm) => !harmsIn(a).includes(harm));
@@ -23,11 +23,11 @@ describe('law 2: more damage never gives a milder result', () => {
         const appeared = changes.filter(({ change }) => change === 'appeared').flatMap(harmsIn);
         expect(appeared).toEqual(expect.arrayContaining(added));
       });
-    fc.assert(fc.property(drawnSoak, drawnSoak, law), DRAWS);
+    fc.assert(fc.property(failingSeeds, failingSeeds, law), SAMPLES);
   });
 
   test('further violations neither soften the headline nor make new damage to data known', () => {
-    const property = fc.property(drawnSoak, drawnRun, drawnRun, (before, run, further) =>
+    const property = fc.property(failingSeeds, failingRules, failingRules, (before, run, further) =>
       withNights((nights) => {
         nights.add(1, before);
         const less = nights.add(2, [run]);
@@ -40,26 +40,26 @@ describe('law 2: more damage never gives a milder result', () => {
         if (damage.length > 0) expect(newHarmsIn(more).some(harmsData)).toBe(true);
       }),
     );
-    fc.assert(property, DRAWS);
+    fc.assert(property, SAMPLES);
   });
 
   test('damaged data is not attributed to another failure without a traced link', () => {
-    const law = (runs: DrawnSoak): void =>
+    const law = (runs: FailingSeeds): void =>
       withNights((nights) => {
         const { failures } = nights.add(1, runs);
         const damaging = failures.filter((failure) => harmsIn(failure).some(harmsData));
         const causes = damaging.map(({ violations: [cause] }) => cause);
         expect(causes.filter((cause) => !harmsData(cause?.harm))).toEqual([]);
       });
-    fc.assert(fc.property(drawnSoak, law), DRAWS);
+    fc.assert(fc.property(failingSeeds, law), SAMPLES);
   });
 
   test('a night that repeats the one before has nothing new', () => {
-    const law = (runs: DrawnSoak): void =>
+    const law = (runs: FailingSeeds): void =>
       withNights((nights) => {
         nights.add(1, runs);
         expect(newHarmsIn(nights.add(2, runs))).toEqual([]);
       });
-    fc.assert(fc.property(drawnSoak, law), DRAWS);
+    fc.assert(fc.property(failingSeeds, law), SAMPLES);
   });
 });

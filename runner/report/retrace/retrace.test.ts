@@ -46,7 +46,7 @@ afterEach(() => vi.restoreAllMocks());
 test.each([
   ['read.scanDropsRow', 'txn.response.read', 'region', /^the read of ledger_accounts\S* at ts/],
   ['txn.lockOnlyKeysNotSent', 'txn.client.mutations', 'transaction', /committed without the lock/],
-])('a symptom of %s is traced to a response outside the sample', async (bug, rule, part, says) => {
+])('the damage of %s has a suspect outside the sample', async (bug, rule, part, says) => {
   const load = { preset: 'hot', accounts: 10, concurrency: 5, quotaProbe: 'off' } as const;
   const settings = { ...load, nemeses: [], runTimeUs: 300_000, bugs: [bug] };
   const options = resolveOptions('ledger', settings, () => '1');
@@ -56,9 +56,10 @@ test.each([
   const checked = await reportInMemory(options);
   expect(checked.headline?.evidence?.kind).toBe('symptom');
   const { headline, sequence } = await retracedInMemory(options, checked);
-  expect(headline?.symptom).toBe(checked.headline?.sentence);
-  expect(headline?.sentence).toMatch(says);
-  expect(headline?.evidence).toMatchObject({ kind: 'cause', component: part, subRule: rule });
+  // The first faulty response went to another transaction than the one that did the damage.
+  expect(headline?.sentence).toBe(checked.headline?.sentence);
+  expect(headline?.suspect).toMatch(says);
+  expect(headline?.evidence).toMatchObject({ kind: 'suspect', component: part, subRule: rule });
   expect(sequence?.events.filter(({ violating }) => violating)).toHaveLength(1);
 });
 

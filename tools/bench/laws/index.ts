@@ -1,8 +1,8 @@
 /**
- * Tries the six laws of verdicts on whole nights, through the command line. Each project begins with
- * the recipe of one seeded defect. Its later nights are the combinations: they add defects, accept
- * some of the offered entries and change the seed, and some are also shrunk, or killed at a random
- * moment.
+ * Tries the six laws of verdicts on whole nights, through the command line. Each project begins
+ * with the recipe of one seeded defect. Its later nights are the combinations: they add defects,
+ * accept some of the offered entries and change the seed. Some are also shrunk, or killed at a
+ * random moment.
  *
  *     LAWS_SAMPLE=second LAWS_COMBINATIONS=50 npm run bench -- long-laws
  *

@@ -1,4 +1,4 @@
-/** Runs one night of a project, and holds each step against the laws. It reads only their output. */
+/** Runs one night of a project, and checks the output of each step against the laws. */
 import { dirname, join } from 'node:path';
 import type { ResultComparison } from '../../../reports/model/comparison.ts';
 import type { HarmSummary } from '../../../reports/model/failure-group.ts';
