@@ -84,7 +84,8 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^nemesis/fault-kinds\\.ts$',
       '^checker/contract/(?:finding|scenario-sql|signature|triggers)\\.ts$',
       // Each check puts its own counters into words.
-      '^checker/(?:catalogue|counters|quota/breach-counts|recovery/downtime-words)\\.ts$',
+      '^checker/(?:catalogue|counters|row-subject)\\.ts$',
+      '^checker/(?:quota/breach-counts|recovery/downtime-words)\\.ts$',
       '^checker/rows/',
     ],
     mayKnow: [CHECKER, NEMESIS, CLUSTER],
