@@ -54,7 +54,7 @@ export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
 export function earlyEndOf({ summary, running, checks }: ReportWithChecks): string {
   const complete = checks.find(({ name }) => name === COMPLETE);
   if (complete === undefined || running !== undefined || hasEndedAtViolation(checks)) return '';
-  // Before 0.9.0 such a run was valid, so it has no cause.
+  // Earlier releases saved such a run as valid, so it has no cause.
   if (complete.isCutShort && complete.verdict === 'valid')
     return 'An expected violation of an invariant ended the run early.';
   const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;

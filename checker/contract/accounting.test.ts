@@ -59,7 +59,7 @@ test.each<[string, Partial<ExecutionRecord>]>([
   expect(signaturesOf(seen)).toEqual([signature]);
 });
 
-test('the audit counts the executions whose trackers were read, and is absent in a simulation', () => {
+test('the audit counts the executions whose trackers were read, only on real servers', () => {
   const { accounting: _, ...simulated } = SPILLED;
   const auditOf = (...records: readonly ExecutionRecord[]) => {
     const contract = new RunContract();

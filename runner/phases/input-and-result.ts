@@ -79,7 +79,7 @@ export interface PhasesInput {
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
   readonly expectsKnownPanic?: boolean;
   readonly expectedFindings?: readonly string[] | undefined;
-  /** An expected violation ends the workload like any other, as it did before 0.9.0. */
+  /** An expected violation ends the workload like any other, as in earlier releases. */
   readonly stopsAtExpected?: boolean;
 }
 

@@ -160,10 +160,7 @@ function summarize(
 ): RunSummary {
   const { options, result, paths } = input;
   const { verdict, cause, check } = compose(contenders);
-  const seededDefects = options.bugs.map((name) => ({
-    name,
-    effect: BUGS[defectName(name) as BugName],
-  }));
+  const seededDefects = options.bugs.map(withEffect);
   const coverage = coverageOf(counters);
   const checks = result.checks.map((one) => withSpillBlamed(one, result.memory));
   const violations = violationsOfRun({ verdict, cause, check, checks, findings });
@@ -222,6 +219,10 @@ function summarize(
     runDir: paths.folder,
     report: paths.html,
   };
+}
+
+function withEffect(name: string): { readonly name: string; readonly effect: string } {
+  return { name, effect: BUGS[defectName(name) as BugName] };
 }
 
 function summaryOfCheck(check: CheckResult): SummaryCheck {

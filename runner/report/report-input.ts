@@ -12,7 +12,7 @@ export interface ReportInput {
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
   readonly result: PhasesResult;
-  /** Whether it is the replay of a run that followed the rules before 0.9.0; see `PhasesInput`. */
+  /** Whether it replays a run of a release in which an expected violation ended the workload. */
   readonly stopsAtExpected?: boolean;
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.ts';
 /** Release 0.8.0 saved it as valid, although `tso.window` had ended it during its setup. */
 const STORED = fileURLToPath(new URL('testdata/cut-short-by-0.8.0', import.meta.url));
 
-test('a run that an expected invariant ended in 0.8.0 repeats its trace, and is now unknown', async () => {
+test('a run that 0.8.0 ended at an expected invariant repeats its trace as unknown', async () => {
   const { exitCode, stdout } = await wavetankIn(temporaryFolder(), 'replay', STORED, '--json');
   expect(exitCode).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({

@@ -20,6 +20,7 @@ import {
   describeTraceChange,
   readStoredRun,
   type StoredRun,
+  stopsAtExpected,
   type TraceChange,
 } from '../store/stored-run.ts';
 import { versions } from '../store/version.ts';
@@ -121,7 +122,7 @@ async function replayTrace(
   const change =
     history.difference ||
     (hasDiverged ? describeDivergence(folder.readCheckpoints(), input.cluster.checkpoints) : '');
-  // Releases before 0.9.0 called a run valid that an expected violation had cut short.
+  // Earlier releases called a run valid that an expected violation had cut short.
   const wasExcused =
     input.stopsAtExpected &&
     original.verdict === 'valid' &&
@@ -205,11 +206,6 @@ async function repeat(saved: SavedRun, { history, progress, files, stopping }: R
   progress.done();
   const { hash, events } = atReport ?? result;
   return { hash, events, input, result };
-}
-
-/** Before 0.9.0, an expected violation could end a run, whose trace therefore ends there too. */
-function stopsAtExpected({ options, summary }: SavedRun): boolean {
-  return options.expectedFindings !== undefined && summary.continuesAfterExpected !== true;
 }
 
 function warningsOf(then: { readonly wavetank: string; readonly node: string }): string[] {

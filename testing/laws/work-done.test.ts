@@ -93,7 +93,7 @@ async function play(script: Script): Promise<{ isValid: boolean; isDone: boolean
 }
 
 describe('green means that the work was done', () => {
-  test('a valid run had successes, reached the end that was asked for, and made its final reads', async () => {
+  test('a valid run had successes, the end that was asked for, and its final reads', async () => {
     let validRuns = 0;
     await fc.assert(
       fc.asyncProperty(scripts, async (script) => {
@@ -108,7 +108,7 @@ describe('green means that the work was done', () => {
     expect(validRuns).toBeGreaterThan(10);
   });
 
-  test('the simulation goes on after accepted invariants, and finds a loss behind them', async () => {
+  test('a run goes on after accepted invariants, and finds a loss behind them', async () => {
     const harmless = fc.subarray(
       [
         { bug: 'tso.windowTooLong', entry: 'tso.window' },
