@@ -33,8 +33,8 @@ export interface RuleDeclaration {
   readonly row?: RowName;
   /** Any other violated check gives the headline: its replay is more likely to find the cause. */
   readonly ranksLast?: true;
-  /** A run cannot do all its work after a violation, so it is never offered for acceptance. */
-  readonly cutsRunShort?: true;
+  /** How often a violation keeps a run from finishing. Such a rule is not offered as expected. */
+  readonly cutsRunShort?: 'always' | 'sometimes';
 }
 
 type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check' | 'harm' | 'row'>;

@@ -111,7 +111,11 @@ export function ranksLast(id: string): boolean {
 }
 
 export function cutsRunShort(id: string): boolean {
-  return isRuleId(id) && RULES[id].cutsRunShort === true;
+  return isRuleId(id) && RULES[id].cutsRunShort === 'always';
+}
+
+export function mayCutRunShort(id: string): boolean {
+  return isRuleId(id) && RULES[id].cutsRunShort !== undefined;
 }
 
 const PARTS = new Map<string, RuleId[]>();

@@ -7,6 +7,8 @@ export const PD_INVARIANTS = declareRules(
     'tso.increasing': {
       text: 'PD issues strictly increasing timestamps',
       unit: 'timestamp request',
+      // A TiDB node panics if it has already got a newer timestamp.
+      cutsRunShort: 'sometimes',
     },
     'tso.saved': {
       text: 'PD issues timestamps only from a window that the current leader has persisted',

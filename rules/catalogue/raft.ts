@@ -8,7 +8,7 @@ export const RAFT_INVARIANTS = declareRules(
       text: 'a peer never loses a committed entry, and sees at most one leader per term',
       unit: 'message',
       harm: 'corrupt data',
-      cutsRunShort: true,
+      cutsRunShort: 'always',
     },
     'raft.one-leader': {
       text: 'a region has at most one leader per term',

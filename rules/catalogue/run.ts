@@ -185,7 +185,7 @@ export const RUN_INVARIANTS = declareRules(
     'cluster.livelock': {
       text: 'no loop spends the events of a run without progress, or overflows the call stack',
       unit: 'checkpoint',
-      cutsRunShort: true,
+      cutsRunShort: 'always',
     },
   },
 );

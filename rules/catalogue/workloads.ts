@@ -8,7 +8,7 @@ export const PROGRESS_RULES = declareRules(
       text: 'every client succeeds again soon after the last fault is healed',
       unit: 'client',
       subject: 'progress after the faults',
-      cutsRunShort: true,
+      cutsRunShort: 'always',
       row: 'recovery',
     },
     'progress.each-operation': {

@@ -74,8 +74,8 @@ export class ActiveRun {
   earlyEnd: EarlyEnd | undefined = undefined;
   unusedUs = 0;
   violation: ObservedViolation | undefined = undefined;
-  /** Why the invariants have failed themselves, if they have. */
-  private checkerFailure: string | undefined = undefined;
+  /** Why the invariants or the cluster cannot go on, if they cannot. */
+  private failure: string | undefined = undefined;
   private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(
@@ -173,8 +173,7 @@ export class ActiveRun {
       await this.advance();
       if (this.violation !== undefined)
         box.ending = this.aborted(stopOf(this.violation, this.input), name);
-      if (this.checkerFailure !== undefined)
-        box.ending = this.aborted(`${this.checkerFailure}; stopped`, name);
+      if (this.failure !== undefined) box.ending = this.aborted(`${this.failure}; stopped`, name);
       this.drainLogs();
       if (this.observerError !== undefined) throw this.observerError.error;
       const stray = this.control.stray?.();
@@ -217,13 +216,19 @@ export class ActiveRun {
       target.afterStep();
     } catch (error) {
       this.violation = violationIn(error, cluster.nowUs());
-      if (error instanceof InvariantsFailed) this.checkerFailure = error.message;
-      else if (this.violation === undefined) throw error;
+      if (error instanceof InvariantsFailed) this.failure = error.message;
+      else if (this.violation === undefined) this.failure = this.failureOfCluster(error);
     }
     if (haltUs === undefined) return;
     if (cluster.nowUs() >= haltUs || this.violation !== undefined) {
       throw new Halted(this.violation);
     }
+  }
+
+  /** Nodes rely on the invariants, so after a violation an exception is no defect of Wavetank. */
+  private failureOfCluster(error: unknown): string {
+    if (!this.checker.hasTolerated) throw error;
+    return `the cluster failed after an expected violation: ${messageOf(error)}`;
   }
 
   /** Plans the faults of the next step of the safety phase, or ends its workload early. */

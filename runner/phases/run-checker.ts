@@ -108,6 +108,11 @@ export abstract class RunChecker {
     return countByOutcome(this.breaches());
   }
 
+  /** Whether the cluster has gone on after an expected violation of an invariant. */
+  get hasTolerated(): boolean {
+    return false;
+  }
+
   /** Keeps the evidence of a new violation, if the target would overwrite it. */
   pinEvidence(): void {}
 

@@ -104,6 +104,10 @@ export class SimulatedChecker extends RunChecker {
     ]);
   }
 
+  override get hasTolerated(): boolean {
+    return this.tolerated().length > 0;
+  }
+
   override pinEvidence(): void {
     this.cluster.memory().pinLatest();
   }
@@ -199,16 +203,18 @@ export class SimulatedChecker extends RunChecker {
   private checkInvariants(end: Pick<PhasesEnd, 'violation' | 'faults' | 'events'>): CheckResult {
     const { violation: last, faults, events } = end;
     const { collector } = this.cluster;
-    const tolerated = collector.violations.filter(
+    const violations = [...this.tolerated(), last ?? []].flat().map((one) => ({
+      ...one,
+      message: withCircumstance(one.message, faults, one.atUs ?? 0, one.evidence),
+    }));
+    return runCheck(INVARIANT_CHECK, { violations, events, collector });
+  }
+
+  private tolerated(): ObservedViolation[] {
+    if (this.input.stopsAtExpected) return [];
+    return this.cluster.collector.violations.filter(
       (one) => isInvariant(one.rule) && !cutsRunShort(one.rule) && this.isExpected(one),
     );
-    const violations = [...(this.input.stopsAtExpected ? [] : tolerated), last ?? []]
-      .flat()
-      .map((one) => ({
-        ...one,
-        message: withCircumstance(one.message, faults, one.atUs ?? 0, one.evidence),
-      }));
-    return runCheck(INVARIANT_CHECK, { violations, events, collector });
   }
 
   private audits(): CheckResult[] {

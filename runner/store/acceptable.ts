@@ -6,7 +6,7 @@ import { harmOf } from '../../checker/catalogue.ts';
 import { canExplain } from '../../reports/failures/attribute.ts';
 import { groupFailures } from '../../reports/failures/group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
-import { cutsRunShort } from '../../rules/catalogue/index.ts';
+import { mayCutRunShort } from '../../rules/catalogue/index.ts';
 import { harmsData } from '../../rules/harm.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { entryOf, identityInEntry, isListed } from './signatures/entry.ts';
@@ -28,7 +28,7 @@ export function acceptableOf(
   const acceptable = unexpected.filter(
     (entry) =>
       !acceptsDataHarm(entry) &&
-      !cutsRunShort(identityInEntry(entry).rule) &&
+      !mayCutRunShort(identityInEntry(entry).rule) &&
       !withheld.some((one) => isListed(one, [entry])),
   );
   return acceptable.length === 0 ? {} : { acceptable };

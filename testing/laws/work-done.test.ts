@@ -35,6 +35,7 @@ const scripts = fc.record({
     fc.record({ reason: fc.constantFrom(...ASKED, 'interrupt', 'memory', 'disk'), at: second }),
   ),
   workloadStopsAt: sometimes(second),
+  failsAfterTolerating: sometimes(second),
   isDown: sometimes(fc.constant(true)),
   hasStuckClient: sometimes(fc.constant(true)),
 });
@@ -45,8 +46,15 @@ async function play(script: Script): Promise<{ isValid: boolean; isDone: boolean
   const { accepted, violation, end, workloadStopsAt = Infinity, isDown, hasStuckClient } = script;
   const world = new EmptyWorld();
   if (isDown) Object.defineProperty(world, 'alive', { value: false });
+  const stated = { message: ['seen'], evidence: symptom('', '') };
+  const failsAt = accepted.includes('tso.window') ? script.failsAfterTolerating : undefined;
+  if (failsAt !== undefined) {
+    world.at(failsAt * SECOND_US, () => {
+      world.collector.report('tso.window', world.nowUs(), stated);
+      throw new Error('a node has panicked');
+    });
+  }
   if (violation !== undefined) {
-    const stated = { message: ['seen'], evidence: symptom('', '') };
     world.at(violation.at * SECOND_US, () => {
       throw new InvariantError(violationOf(violation.rule, world.nowUs(), stated));
     });
@@ -101,7 +109,7 @@ describe('green means that the work was done', () => {
         if (isValid) validRuns++;
         if (isValid) expect(isDone).toBe(true);
         // Neither is a run unknown without a reason.
-        if (isDone && script.violation === undefined) expect(isValid).toBe(true);
+        if (isDone && !script.violation && !script.failsAfterTolerating) expect(isValid).toBe(true);
       }),
       { seed: SEED, numRuns: 200 },
     );
