@@ -121,8 +121,7 @@ async function requireComparison({ project, earlier, soak, findings }: Night): P
 async function requireHeadline({ project, soak, run, summary, findings }: Night): Promise<void> {
   const [harm] = harmsOf(soak.report) as [Harm];
   const { stderr: overview } = await project.wavetank('report', '--no-open');
-  const { stdout: ofRun } = await project.wavetank('report', run, '--no-open', '--json');
-  const { violations = [] } = JSON.parse(ofRun) as RunSummary;
+  const { violations = [] } = summary;
   const worst = HARMS.find((one) => violations.some((v) => !v.isExpected && v.harm === one));
   findings.require(3, worst === harm, `the run has ${worst}, and the soak ${harm}`);
   for (const [step, text] of Object.entries({ soak: soak.text, index: overview })) {

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'shell-quote';
 import { SECOND_US } from '../../../base/time-units.ts';
@@ -8,6 +8,7 @@ import { MUTANT_RECIPES } from '../../../commands/mutants/mutant-recipes.ts';
 import { entryLines } from '../../../reports/expected.ts';
 import { replayCommand } from '../../../runner/settings/replay-command.ts';
 import { writePlan } from '../../../runner/settings/write-yaml.ts';
+import { SOAK_FILES } from '../../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../../runner/soak/soak-report.ts';
 import { type CommandExit, programIn } from '../../../testing/command-line.ts';
 
@@ -79,11 +80,14 @@ export class Project {
 
   /** The case and the flags of tonight's run. */
   arguments(): string[] {
-    const options = optionsOf(this.recipe, this.seed, this.defects);
+    const ofRecipe = optionsOf(this.recipe, this.seed, this.defects);
+    // A soak takes no shorter run time.
+    const options = { ...ofRecipe, runTimeUs: Math.max(SECOND_US, ofRecipe.runTimeUs) };
     const words = parse(replayCommand(options, join(this.folder, PLAN))).map(String);
     const own = words.slice(words.indexOf('run') + 1);
-    const plain = own.filter((word) => word !== '--no-config' && !word.startsWith('--plan='));
-    return [...plain, ...(options.plan ? [`--plan=${PLAN}`] : []), `--config=${CONFIG}`];
+    const plain = [...own.filter((word) => word !== '--no-config'), `--config=${CONFIG}`];
+    if (options.plan === undefined) return plain;
+    return [...plain.filter((word) => !/^--(nemesis|plan)=/.test(word)), `--plan=${PLAN}`];
   }
 
   async soak(name: string): Promise<SoakOfNight> {
@@ -92,7 +96,9 @@ export class Project {
     const flags = [`--folder=${folder}`, '--jobs=1', '--no-shrink', '--keep-passing', '--quiet'];
     const { stdout: text, stderr, exitCode } = await this.wavetank('soak', ...given, ...flags);
     if (exitCode === 2) throw new Error(`${given.join(' ')}: ${stderr}`);
-    const report = await this.json<SoakReport>('report', folder, '--no-open');
+    const report: SoakReport = JSON.parse(
+      readFileSync(join(this.folder, folder, SOAK_FILES.summary), 'utf8'),
+    );
     const soak = { report, text, input: given.join(' ') };
     this.soaks.push(soak);
     return soak;
