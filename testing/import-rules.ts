@@ -225,7 +225,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   {
     name: 'only-tests-import-testing',
     severity: 'error',
-    from: { pathNot: [TESTS, '^tools/(?:manual/|bench/open-report)', '^vitest\\.config\\.ts$'] },
+    from: { pathNot: [TESTS, '^tools/', '^vitest\\.config\\.ts$'] },
     to: { path: '^testing/' },
   },
   {

@@ -13,10 +13,13 @@ import type { SoakReport } from '../../../runner/soak/soak-report.ts';
 import { type CommandExit, programIn } from '../../../testing/command-line.ts';
 
 /** Longer recipes would take most of the time, and add no other kind of result. */
-const LONGEST_RECIPE_US = 30 * SECOND_US;
+const LONGEST_RECIPE_US = 10 * SECOND_US;
 const RECIPES = MUTANT_RECIPES.filter(
   ({ settings: { runTimeUs = Infinity } }) => runTimeUs <= LONGEST_RECIPE_US,
 );
+
+/** Most recipes are unpaced, and stop at their violation. An accepted one would go on for long. */
+const TRANSFERS_PER_SECOND = 30;
 
 const MOST_DEFECTS = 3;
 const CONFIG = 'accepted.yaml';
@@ -80,9 +83,11 @@ export class Project {
 
   /** The case and the flags of tonight's run. */
   arguments(): string[] {
-    const ofRecipe = optionsOf(this.recipe, this.seed, this.defects);
+    const { recipe, seed, defects } = this;
     // A soak takes no shorter run time.
-    const options = { ...ofRecipe, runTimeUs: Math.max(SECOND_US, ofRecipe.runTimeUs) };
+    const runTimeUs = Math.max(SECOND_US, recipe.settings.runTimeUs ?? 0);
+    const settings = { transfersPerSecond: TRANSFERS_PER_SECOND, ...recipe.settings, runTimeUs };
+    const options = optionsOf({ ...recipe, settings }, seed, defects);
     const words = parse(replayCommand(options, join(this.folder, PLAN))).map(String);
     const own = words.slice(words.indexOf('run') + 1);
     const plain = [...own.filter((word) => word !== '--no-config'), `--config=${CONFIG}`];
