@@ -26,7 +26,7 @@ export function attribute(
   isApart: (cause: Violation, symptom: Violation) => boolean,
 ): ViolationGroup[] {
   const unexpected = violations.filter(({ isExpected }) => !isExpected);
-  const located = unexpected.filter((one) => !isFollower(one));
+  const located = unexpected.filter((one) => !isFollower(one)).sort(damageFirst);
   const causes = [...groupBy(located, causeKeyOf).values()];
   const byTime = causes.toSorted(([a], [b]) => timeOf(a) - timeOf(b));
   const traced = causes.find((own) => own.some(({ isTraced }) => isTraced));
@@ -43,6 +43,11 @@ export function attribute(
     (traced ?? [...damaged, ...byTime].find(explains) ?? unexplained).push(one);
   }
   return [...causes, ...damaged, unexplained].filter(isGroup);
+}
+
+/** Among the rules of one mechanism, a harmless one does not stand for one that saw damage. */
+export function damageFirst(a: Violation, b: Violation): number {
+  return Number(harmsData(b.harm)) - Number(harmsData(a.harm));
 }
 
 function isGroup(violations: Violation[]): violations is [Violation, ...Violation[]] {

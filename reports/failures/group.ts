@@ -14,7 +14,7 @@
 import { groupBy } from '../../base/group-by.ts';
 import { harmsData } from '../../rules/harm.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
-import { attribute, canExplain, isFollower } from './attribute.ts';
+import { attribute, canExplain, damageFirst, isFollower } from './attribute.ts';
 import { causeKeyOf, relatedKeys } from './cause-key.ts';
 
 /** A failure in one run. */
@@ -60,7 +60,8 @@ function causeOf([{ violations }]: Occurrences): Violation {
 }
 
 function joined(occurrences: readonly Occurrence[], isKnown: IsKnown): Occurrences[] {
-  const byKey = groupBy(occurrences, ({ violations: [cause] }) => causeKeyOf(cause));
+  const ordered = occurrences.toSorted((a, b) => damageFirst(a.violations[0], b.violations[0]));
+  const byKey = groupBy(ordered, ({ violations: [cause] }) => causeKeyOf(cause));
   // A failure can join only one that comes before it in this order, so there is no cycle.
   const sorted = [...byKey].sort(([keyOfA, a], [keyOfB, b]) => {
     const order = precedence(causeOf(a)) - precedence(causeOf(b));

@@ -14,7 +14,7 @@ import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { violationsOfRun } from '../../runner/store/signatures/violations.ts';
 import { sampleResult } from '../samples/sample-soak.ts';
 
-/** Causes and symptoms of every harm, each of another check but for the two invariants. */
+/** Causes and symptoms of every harm, and two rules of one mechanism. */
 const POSSIBLE_RULES = [
   'state.pd',
   'state.locks.selected',
@@ -31,6 +31,8 @@ const POSSIBLE_RULES = [
   'truth.outcomes',
   'tso.window',
   'raft.fresh-read',
+  'state.raft.progress',
+  'raft.same-log',
 ] as const satisfies readonly RuleId[];
 
 /** The rules that one run violates, in order of time. */
