@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { LongFilesFirst } from './testing/file-order.ts';
-import { MissingProgramsReporter } from './testing/missing-programs.ts';
+import { LongFilesFirst } from './testing/setup/file-order.ts';
+import { MissingProgramsReporter } from './testing/setup/missing-programs.ts';
 
 /** Where a machine that counts the tests wants vitest's JSON report. */
 const { TEST_REPORT } = process.env;
@@ -23,7 +23,7 @@ const SHARED_PROCESS = {
   isolate: false,
   execArgv: [`--import=${LOADER}`, '--max-semi-space-size=32'],
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  setupFiles: ['testing/tune-compiler.ts', 'testing/setup/watch-advice.ts'],
+  setupFiles: ['testing/setup/tune-compiler.ts', 'testing/setup/watch-advice.ts'],
 };
 
 /** A project with its own number of workers would ignore the flag. */
@@ -50,7 +50,7 @@ const PROJECTS = [
     include: [SYSTEM],
     globalSetup: [BUILD, 'testing/setup/tarball.ts'],
     // No test of the first tier can be skipped.
-    runner: 'testing/skipping-runner.ts',
+    runner: 'testing/setup/skipping-runner.ts',
   },
 ];
 

@@ -3,7 +3,7 @@ import type { PossibleRows } from '../checker/statements/record.ts';
 import { write } from '../checker/timestamps/accesses.ts';
 import type { BankTransfer } from '../checker/workload/bank-losses.ts';
 import type { CaseRandom } from './shared/case-definition.ts';
-import { numberOf, UnexpectedAnswer } from './shared/client/responses.ts';
+import { numberOf, UnexpectedAnswer } from './shared/responses.ts';
 import { PRESENT } from './shared/statements/affected-rows.ts';
 import { INTEGERS, NON_NEGATIVE } from './shared/statements/domains.ts';
 import type { SetupStatement } from './shared/statements/setup.ts';

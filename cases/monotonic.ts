@@ -1,6 +1,6 @@
 import { ONE_ROW } from '../checker/statements/deviation.ts';
 import type { PossibleRows } from '../checker/statements/record.ts';
-import { numberOf } from './shared/client/responses.ts';
+import { numberOf } from './shared/responses.ts';
 import { integersFrom, NON_NEGATIVE } from './shared/statements/domains.ts';
 import type { PlainTransaction } from './shared/statements/plain-transaction.ts';
 import { SINGLE_READ } from './shared/styles/index.ts';

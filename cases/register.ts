@@ -1,6 +1,6 @@
 import { registersIn } from './rw-register.ts';
 import type { CaseRandom } from './shared/case-definition.ts';
-import { UnexpectedAnswer } from './shared/client/responses.ts';
+import { UnexpectedAnswer } from './shared/responses.ts';
 import { SINGLE_READ } from './shared/styles/index.ts';
 import { type KeyOptions, KeyPool } from './shared/transactions/key-pool.ts';
 import {

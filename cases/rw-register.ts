@@ -1,6 +1,6 @@
 import type { PossibleRows } from '../checker/statements/record.ts';
 import { write } from '../checker/timestamps/accesses.ts';
-import { numberOf } from './shared/client/responses.ts';
+import { numberOf } from './shared/responses.ts';
 import { ANY_STATE } from './shared/statements/affected-rows.ts';
 import { NON_NEGATIVE } from './shared/statements/domains.ts';
 import { into } from './shared/styles/write-forms.ts';

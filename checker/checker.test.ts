@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { unknown, valid } from '../testing/check-results.ts';
+import { unknown, valid } from '../testing/samples/check-results.ts';
 import { type Check, defineCheck, runCheck, runChecks } from './check.ts';
 import { type CheckResult, compose, worst } from './checker.ts';
 import { symptom } from './evidence-parts.ts';

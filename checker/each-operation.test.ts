@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runCheck } from './check.ts';
 import type { Op } from './history.ts';
-import { EACH_OPERATION_CHECK } from './rule-checker.ts';
+import { EACH_OPERATION_CHECK } from './user-defined/rule-checker.ts';
 
 /** A sequence of operations with these outcomes. */
 function history(f: string, outcomes: readonly Op['outcome'][]): Op[] {

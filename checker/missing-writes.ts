@@ -1,7 +1,7 @@
 /** Which anomalies a write could explain that was in flight at the end of a history. */
 import type { HistoryAnomaly } from './recorded/anomaly.ts';
 import type { Operations } from './recorded/operations.ts';
-import type { WorkloadName } from './workloads.ts';
+import type { WorkloadName } from './workload/workloads.ts';
 
 /**
  * The anomalies that rest on the absence of a write. The other anomalies of these workloads are

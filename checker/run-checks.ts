@@ -1,5 +1,5 @@
 import { clockMs } from '../base/virtual-time.ts';
-import type { FaultRecord } from '../nemesis/fault.ts';
+import type { FaultRecord } from '../nemesis/faults/fault.ts';
 import { partsOf } from '../rules/catalogue/index.ts';
 import type { Collector } from '../rules/collector.ts';
 import { NO_TIME, type ObservedViolation } from '../rules/violation.ts';

@@ -4,7 +4,7 @@ import { Collector } from '../rules/collector.ts';
 import { say } from '../rules/message.ts';
 import { checkRule } from './check.ts';
 import type { CheckResult } from './checker.ts';
-import { codeOf } from './contract/errors.ts';
+import { codeOf } from './errors/errors.ts';
 import { symptom } from './evidence-parts.ts';
 
 /** For each comparison of a changed table, its violation and what it expects. */

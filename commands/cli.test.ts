@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { versions } from '../runner/store/version.ts';
-import { wavetankIn } from '../testing/command-line.ts';
+import { wavetankIn } from '../testing/commands/command-line.ts';
 import { repositoryText } from '../testing/conventions/repository.ts';
 
 let folder = '';

@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
-import { printable } from '../reports/text/printable.ts';
+import { printable } from '../reports/terminal/printable.ts';
 import { Interrupted } from '../runner/phases/interrupted.ts';
 import { unreadConfigWarnings } from '../runner/request/config-file.ts';
 import { warn } from '../runner/run/warn.ts';
@@ -13,8 +13,8 @@ import { pasteable } from './flags/pasteable.ts';
 import { intendedBy, withOrigin } from './flags/usage-hints.ts';
 import { HELP_ALL } from './help/help.ts';
 import { buildProgram } from './program.ts';
-import { planCommand, replayCommand, runCommand } from './run-command.ts';
-import { isSupervised } from './supervised-run.ts';
+import { planCommand, replayCommand, runCommand } from './run/run-command.ts';
+import { isSupervised } from './run/supervised-run.ts';
 
 /** Given its arguments and its flags, a command resolves with the exit code. */
 type Action = (...given: never[]) => Promise<number>;
@@ -26,7 +26,8 @@ type Action = (...given: never[]) => Promise<number>;
 const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   run: async () => runCommand,
   plan: async () => planCommand,
-  preflight: async () => (await import('./preflight/preflight-command.ts')).preflightCommand,
+  preflight: async () =>
+    (await import('../extensions/servers/preflight/preflight-command.ts')).preflightCommand,
   report: async () => (await import('./report/report-command.ts')).reportCommand,
   replay: async () => replayCommand,
   soak: async () => (await import('./soak/soak-command.ts')).soakCommand,
@@ -35,14 +36,15 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   check: async () => (await import('./check/check-command.ts')).checkCommand,
   mutants: async () => (await import('./mutants/mutants-command.ts')).mutantsCommand,
   reproduce: async () => (await import('./reproduce/reproduce-command.ts')).reproduceCommand,
-  quota: async () => (await import('./quota/quota-command.ts')).quotaCommand,
-  serve: async () => (await import('./serve/serve-command.ts')).serveCommand,
-  explain: async () => (await import('./explain/explain-command.ts')).explainCommand,
-  export: async () => (await import('./export/export-command.ts')).exportCommand,
-  worker: async () => (await import('./soak/worker-command.ts')).workerCommand,
+  quota: async () => (await import('../extensions/quota/quota-command.ts')).quotaCommand,
+  serve: async () => (await import('../extensions/serve/serve-command.ts')).serveCommand,
+  explain: async () => (await import('../extensions/explain/explain-command.ts')).explainCommand,
+  export: async () =>
+    (await import('../extensions/servers/export/export-command.ts')).exportCommand,
+  worker: async () => (await import('./worker/worker-command.ts')).workerCommand,
   init: async () => (await import('./init/init-command.ts')).initCommand,
-  list: async () => (await import('./list-command.ts')).listCommand,
-  completion: async () => (await import('./completion-command.ts')).completionCommand,
+  list: async () => (await import('./list/list-command.ts')).listCommand,
+  completion: async () => (await import('./completion/completion-command.ts')).completionCommand,
 };
 
 const WITHOUT_CONFIG = ['explain', 'export', 'worker', 'completion'];

@@ -4,6 +4,9 @@
  */
 
 export type { Op } from '../checker/history.ts';
+export type { Explanation } from '../extensions/explain/incident.ts';
+export type { ServerReproduction } from '../extensions/quota/reproduce/on-server.ts';
+export type { PreflightResult } from '../extensions/servers/preflight/preflight-command.ts';
 export type { ResultComparison } from '../reports/model/comparison.ts';
 export type { QuotaReport } from '../reports/model/quota-sweep.ts';
 export type { RepeatedFindings } from '../reports/model/repeated-findings.ts';
@@ -14,8 +17,5 @@ export type { ReplayAnswer } from '../runner/run/replay.ts';
 export type { SeedResult } from '../runner/soak/results-log.ts';
 export type { SoakReport } from '../runner/soak/soak-report.ts';
 export type { CheckReport } from './check/check-command.ts';
-export type { Explanation } from './explain/incident.ts';
 export type { BlindReport } from './mutants/blind.ts';
 export type { MutantsReport } from './mutants/mutants-report.ts';
-export type { PreflightResult } from './preflight/preflight-command.ts';
-export type { ServerReproduction } from './reproduce/on-server.ts';

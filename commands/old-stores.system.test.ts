@@ -14,13 +14,13 @@ import { ResultsLog, readResultsLog } from '../runner/soak/results-log.ts';
 import { RunFolder } from '../runner/store/run-folder.ts';
 import { readStoredRun } from '../runner/store/stored-run.ts';
 import { TRACE_VERSION } from '../runner/store/version.ts';
-import { wavetankIn } from '../testing/command-line.ts';
-import { PROGRAM } from '../testing/program.ts';
-import { temporaryFolder } from '../testing/temporary-folder.ts';
+import { wavetankIn } from '../testing/commands/command-line.ts';
+import { PROGRAM } from '../testing/commands/program.ts';
+import { temporaryFolder } from '../testing/commands/temporary-folder.ts';
 import { resolveSoak } from './soak/resolve-soak.ts';
 
 /** A store that version 0.1.0 wrote before runs had a trace version, unchanged since. */
-const FOLDER = fileURLToPath(new URL('../testing/first-trace/', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../testing/releases/0.1.0/', import.meta.url));
 const CONFIG = `${FOLDER}harness.config.yaml`;
 const OUT = `${FOLDER}kept`;
 
@@ -81,7 +81,7 @@ describe('a store written by version 0.2.0', () => {
   let home = '';
   beforeEach(() => {
     home = mkdtempSync(join(tmpdir(), 'wavetank-old-store-'));
-    cpSync(fileURLToPath(new URL('../testing/third-trace/', import.meta.url)), home, {
+    cpSync(fileURLToPath(new URL('../testing/releases/0.2.0/', import.meta.url)), home, {
       recursive: true,
     });
   });
@@ -166,14 +166,14 @@ describe('a store written by version 0.2.0', () => {
 });
 
 test('an older ledger keeps the table and the nemeses that it ran with', () => {
-  const store = fileURLToPath(new URL('../testing/third-trace/kept/', import.meta.url));
+  const store = fileURLToPath(new URL('../testing/releases/0.2.0/kept/', import.meta.url));
   const { options } = findRun(store, join(store, 'ledger', '20261226T062338Z-2')).readRecord();
   expect(options).toMatchObject({ preset: 'oom', caseOverrides: { primaryKey: 'default' } });
   expect(options.nemeses).not.toContain('mix');
 });
 
 test('a search for memory defects that version 0.4.0 saved runs its statements again', async () => {
-  const home = fileURLToPath(new URL('../testing/sixth-trace/', import.meta.url));
+  const home = fileURLToPath(new URL('../testing/releases/0.4.0/', import.meta.url));
   const { stdout } = await wavetankIn(home, 'replay', 'last', '--out=kept', '--json');
   expect(JSON.parse(stdout).otherVersion).toMatchObject({
     recorded: 6,
@@ -211,7 +211,7 @@ describe.each([
 });
 
 describe('what version 0.7.0 has written', () => {
-  const STORE = fileURLToPath(new URL('../testing/ninth-trace/', import.meta.url));
+  const STORE = fileURLToPath(new URL('../testing/releases/0.7.0/', import.meta.url));
 
   test('replays with the same trace, and fails again', async () => {
     const run = 'kept/ledger/20270104T054800Z-1';

@@ -1,5 +1,7 @@
 import { Command, Option } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
+import { withQuotaOptions } from '../extensions/quota/quota-options.ts';
+import { withServeOptions } from '../extensions/serve/serve-options.ts';
 import { withRunLength } from '../runner/request/run-length-flags.ts';
 import { splitList } from '../runner/settings/settings.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
@@ -15,13 +17,11 @@ import {
 import { withHelp } from './help/help.ts';
 import { withInitOptions } from './init/init-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
-import { withQuotaOptions } from './quota/quota-options.ts';
 import { withReportOptions } from './report/report-options.ts';
 import { withReproduceOptions } from './reproduce/reproduce-options.ts';
-import { withServeOptions } from './serve/serve-options.ts';
 import { withShrinkOptions } from './shrink/shrink-options.ts';
 import { withSoakOptions } from './soak/soak-options.ts';
-import { withWorkerOptions } from './soak/worker-options.ts';
+import { withWorkerOptions } from './worker/worker-options.ts';
 
 /**
  * The commands and flags; every flag that sets something comes from the table of settings.

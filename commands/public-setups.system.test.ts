@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { WrappedSession } from '../cases/shared/client/wrapped-session.ts';
+import { WrappedSession } from '../cases/shared/wrapped-session.ts';
 import type { RunSummary } from '../reports/model/run-summary.ts';
 import { readStoredReport } from '../runner/report/stored-report.ts';
 import { drain } from '../runner/run/drain.ts';
 import { optionsOfSeed } from '../runner/soak/generate-run.ts';
-import { wavetankIn } from '../testing/command-line.ts';
-import { newProject } from '../testing/own-case.ts';
-import { runInMemory } from '../testing/run-in-memory.ts';
+import { wavetankIn } from '../testing/commands/command-line.ts';
+import { newProject } from '../testing/commands/own-case.ts';
+import { runInMemory } from '../testing/runs/run-in-memory.ts';
 import { resolveSoak } from './soak/resolve-soak.ts';
 
 const LIGHT = '--concurrency=2 --transfers-per-second=1 --seed=1';

@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../package-root.ts';
 import { parseSettings, type RawFlags } from '../runner/request/parse-flags.ts';
-import { wavetankIn } from '../testing/command-line.ts';
-import { temporaryProjects } from '../testing/projects.ts';
+import { wavetankIn } from '../testing/commands/command-line.ts';
+import { temporaryProjects } from '../testing/commands/projects.ts';
 import { readArguments } from './flags/arguments.ts';
 import { buildProgram } from './program.ts';
 

@@ -18,9 +18,9 @@ export type {
   NamedSession,
   Operation,
 } from '../cases/shared/case-definition.ts';
-export { integerOf, UnexpectedAnswer } from '../cases/shared/client/responses.ts';
+export { integerOf, UnexpectedAnswer } from '../cases/shared/responses.ts';
 export type { Op } from '../checker/history.ts';
-export type { Breach, Rule } from '../checker/rule.ts';
+export type { Breach, Rule } from '../checker/user-defined/rule.ts';
 export type { Datum, Decimal, Parameter, Real } from '../cluster/shared/datum.ts';
 export { ConnectionLost, SqlError } from '../cluster/shared/errors.ts';
 export type { QueryResult, Session } from '../cluster/shared/session.ts';

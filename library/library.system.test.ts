@@ -13,7 +13,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { packageRoot } from '../package-root.ts';
 import type { ShrinkReport } from '../reports/model/shrink-report.ts';
-import { wavetankIn } from '../testing/command-line.ts';
+import { wavetankIn } from '../testing/commands/command-line.ts';
 
 const ROOT = packageRoot();
 

@@ -1,7 +1,7 @@
 import type { Application, CaseDefinition } from '../cases/shared/case-definition.ts';
 import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
-import type { PlannedFault } from '../nemesis/fault.ts';
+import type { PlannedFault } from '../nemesis/faults/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { UNWATCHED } from '../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../runner/phases/run-phases-on-node.ts';

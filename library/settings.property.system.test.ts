@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { camelCased } from '../runner/request/parse-flags.ts';
 import { SETTING_LIST } from '../runner/settings/settings.ts';
-import { ANY_RUN, type DrawnRun } from '../testing/settings-arbitrary.ts';
+import { ANY_RUN, type DrawnRun } from '../testing/commands/settings-arbitrary.ts';
 import { type Checked, type Simulated, simulate, UsageError } from './index.ts';
 
 const { SETTINGS_DRAWS = '10' } = process.env;

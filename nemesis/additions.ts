@@ -1,8 +1,8 @@
 /** The nemeses that this project adds to tipocket's, except the storm. */
 
 import { SECOND_US } from '../base/time-units.ts';
+import { nodesOfKind, oneOf, someOf } from './faults/targets.ts';
 import type { AddedEntry, FaultOfRound, Occasion } from './nemesis.ts';
-import { ROLLING_RESTART, ROLLING_RESTART_ENTRY } from './rolling-restart.ts';
 import {
   between,
   faultBetween,
@@ -13,8 +13,8 @@ import {
   secondsUs,
   untilTheLast,
   withRest,
-} from './round.ts';
-import { nodesOfKind, oneOf, someOf } from './targets.ts';
+} from './plan/round.ts';
+import { ROLLING_RESTART, ROLLING_RESTART_ENTRY } from './rolling-restart.ts';
 import { netem, PICKS, regionOperation } from './tipocket.ts';
 
 /** How long a disk stalls before the power is cut. */

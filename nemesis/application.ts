@@ -4,6 +4,7 @@
  */
 
 import { SECOND_US } from '../base/time-units.ts';
+import { nodesOfKind, oneOf, someOf } from './faults/targets.ts';
 import type { Nemesis, NemesisEntry, Occasion, Round } from './nemesis.ts';
 import {
   between,
@@ -13,8 +14,7 @@ import {
   roundOf,
   secondsUs,
   untilTheLast,
-} from './round.ts';
-import { nodesOfKind, oneOf, someOf } from './targets.ts';
+} from './plan/round.ts';
 
 /** Longer than TiDB's backoff budgets, so that statements end in errors 9001 and 9005. */
 const OUTAGE_SECONDS = 45;

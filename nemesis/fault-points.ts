@@ -6,11 +6,11 @@ import {
   type FaultPointName,
   isFaultPoint,
 } from '../cluster/shared/fault-points.ts';
+import { oneOf } from './faults/targets.ts';
 import { type CommitInterruption, HOLD_US, interrupting, interruptionsOf } from './held-commits.ts';
 import type { FaultOfRound, Occasion, RandomSource, SoakNemesis } from './nemesis.ts';
-import { isOffered } from './offers.ts';
-import { between, type FaultSpec, faultBetween, MS_US } from './round.ts';
-import { oneOf } from './targets.ts';
+import { isOffered } from './plan/offers.ts';
+import { between, type FaultSpec, faultBetween, MS_US } from './plan/round.ts';
 
 /** A longer run gets a new selection of points this often. */
 const ROUND_US = 300 * SECOND_US;

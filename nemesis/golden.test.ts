@@ -1,11 +1,11 @@
 import { SECOND_US } from '../base/time-units.ts';
 import { Rng } from '../cluster/sim/rng.ts';
-import { type Command, runGoldenScripts, unknownCommand } from '../testing/golden-script.ts';
-import type { PlannedFault } from './fault.ts';
+import { type Command, runGoldenScripts, unknownCommand } from '../testing/golden/golden-script.ts';
+import type { PlannedFault } from './faults/fault.ts';
+import { topologyOf } from './faults/targets.ts';
 import { findNemesis } from './index.ts';
-import { makePlan } from './plan.ts';
-import { planProblems } from './plan-problems.ts';
-import { topologyOf } from './targets.ts';
+import { makePlan } from './plan/plan.ts';
+import { planProblems } from './plan/plan-problems.ts';
 
 /** `plan <nemesis,…> seed=… nodes=<tidb>,<tikv>,<pd> seconds=… [overlap]`: one line per fault. */
 function plan({ args }: Command): string[] {

@@ -4,10 +4,10 @@
  */
 import { SECOND_US } from '../base/time-units.ts';
 import { FAULT_POINTS, type FaultPointName } from '../cluster/shared/fault-points.ts';
+import { nodesOfKind, someOf, type Topology } from './faults/targets.ts';
+import { REGION_LEADER, THERE } from './faults/trigger-events.ts';
 import type { FaultOfRound, RandomSource } from './nemesis.ts';
-import { type FaultSpec, faultBetween } from './round.ts';
-import { nodesOfKind, someOf, type Topology } from './targets.ts';
-import { REGION_LEADER, THERE } from './trigger-events.ts';
+import { type FaultSpec, faultBetween } from './plan/round.ts';
 
 /** How long the points are on. Other faults may stop all commits for some of that time. */
 export const HOLD_US = 10 * SECOND_US;

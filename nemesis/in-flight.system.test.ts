@@ -6,12 +6,12 @@ import { resolveOptions, topologyFor } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
-import { coverageOfResult } from '../testing/coverage-of-result.ts';
-import { runInMemory } from '../testing/run-in-memory.ts';
-import type { PlannedFault } from './fault.ts';
-import { MAX_FAULTS } from './plan.ts';
-import { planProblems } from './plan-problems.ts';
-import { topologyOf } from './targets.ts';
+import { coverageOfResult } from '../testing/runs/coverage-of-result.ts';
+import { runInMemory } from '../testing/runs/run-in-memory.ts';
+import type { PlannedFault } from './faults/fault.ts';
+import { topologyOf } from './faults/targets.ts';
+import { MAX_FAULTS } from './plan/plan.ts';
+import { planProblems } from './plan/plan-problems.ts';
 
 const HOUR_US = 3600 * SECOND_US;
 const TOPOLOGY = topologyOf({ tidb: 2, tikv: 3, pd: 3 });

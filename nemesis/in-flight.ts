@@ -2,10 +2,10 @@
  * In a scale model, commits and spills are too rare for a fault at a fixed time to hit one. So the
  * faults of the ledger can wait for work in flight.
  */
-import { MAX_WAIT_US } from './fault-kinds.ts';
+import { MAX_WAIT_US } from './faults/fault-kinds.ts';
+import { nodesOfKind } from './faults/targets.ts';
 import type { FaultOfRound, Nemesis, Occasion, Round } from './nemesis.ts';
 import { paceOf } from './pace.ts';
-import { nodesOfKind } from './targets.ts';
 
 /** Half of the rounds land inside a commit, and a quarter inside a spill. */
 const SHARES = ['commit', 'commit', 'spill', undefined] as const;

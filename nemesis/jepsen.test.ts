@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../cluster/sim/rng.ts';
+import { topologyOf } from './faults/targets.ts';
 import { findNemesis, NEMESES } from './index.ts';
 import { JEPSEN_NEMESES } from './jepsen.ts';
-import { planProblems } from './plan-problems.ts';
-import { topologyOf } from './targets.ts';
+import { planProblems } from './plan/plan-problems.ts';
 
 const topology = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 

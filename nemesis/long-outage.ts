@@ -5,10 +5,10 @@
  */
 
 import { SECOND_US } from '../base/time-units.ts';
+import { nodesOfKind, oneOf } from './faults/targets.ts';
 import type { FaultOfRound, Occasion, Round } from './nemesis.ts';
-import { isOffered } from './offers.ts';
-import { faultBetween } from './round.ts';
-import { nodesOfKind, oneOf } from './targets.ts';
+import { isOffered } from './plan/offers.ts';
+import { faultBetween } from './plan/round.ts';
 
 const MINUTE_US = 60 * SECOND_US;
 

@@ -3,7 +3,7 @@ import { SECOND_US } from '../base/time-units.ts';
 import { drain } from '../runner/run/drain.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
-import { runInMemory } from '../testing/run-in-memory.ts';
+import { runInMemory } from '../testing/runs/run-in-memory.ts';
 import { TIMERS_US } from './long-waits.ts';
 
 function faultsOf(runTimeUs: number) {

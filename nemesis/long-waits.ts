@@ -8,11 +8,11 @@
 import { SECOND_US } from '../base/time-units.ts';
 import { FAULT_POINT_NAMES, FAULT_POINTS } from '../cluster/shared/fault-points.ts';
 import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
-import { REGION_OPERATIONS } from './fault-kinds.ts';
+import { REGION_OPERATIONS } from './faults/fault-kinds.ts';
+import { nodesOfKind, oneOf, someOf, type TargetKind } from './faults/targets.ts';
+import { REGION_LEADER, THERE } from './faults/trigger-events.ts';
 import type { FaultOfRound, Occasion, SoakNemesis } from './nemesis.ts';
-import { between, type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
-import { nodesOfKind, oneOf, someOf, type TargetKind } from './targets.ts';
-import { REGION_LEADER, THERE } from './trigger-events.ts';
+import { between, type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 
 export const TIMERS_US = [
   3, // PD's lease and its timeouts, and the TTL of an optimistic lock

@@ -5,14 +5,14 @@
 import { SECOND_US } from '../base/time-units.ts';
 import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
+import { nodesOfKind, oneOf, type TargetKind, type Topology } from './faults/targets.ts';
 import { timedRound } from './in-flight.ts';
 import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
-import { isOffered } from './offers.ts';
 import { paceOf } from './pace.ts';
-import { repeatedTooEarly } from './plan-problems.ts';
-import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './round.ts';
+import { isOffered } from './plan/offers.ts';
+import { repeatedTooEarly } from './plan/plan-problems.ts';
+import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './plan/round.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
-import { nodesOfKind, oneOf, type TargetKind, type Topology } from './targets.ts';
 
 /** The durations of the ingredients are for an active period of this length. */
 const USUAL_SPAN_US = 80 * SECOND_US;

@@ -1,5 +1,5 @@
-import type { UncheckedFault } from './fault.ts';
-import type { Topology } from './targets.ts';
+import type { UncheckedFault } from './faults/fault.ts';
+import type { Topology } from './faults/targets.ts';
 
 /** A nemesis's own random stream, so that its choices do not affect any others. */
 export interface RandomSource {

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../base/time-units.ts';
+import type { Topology } from './faults/targets.ts';
 import { outageInRest, quietRound } from './long-outage.ts';
-import type { Topology } from './targets.ts';
 
 /** How the nemeses time their faults on a target. */
 interface FaultPace {

@@ -7,11 +7,11 @@
 import { SECOND_US } from '../base/time-units.ts';
 import type { FaultPointName } from '../cluster/shared/fault-points.ts';
 import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
-import type { AwaitedEvent } from './fault.ts';
+import type { AwaitedEvent } from './faults/fault.ts';
+import { nodesOfKind, oneOf, someOf } from './faults/targets.ts';
+import { THERE } from './faults/trigger-events.ts';
 import type { FaultOfRound, Occasion, RandomSource } from './nemesis.ts';
-import { between, type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
-import { nodesOfKind, oneOf, someOf } from './targets.ts';
-import { THERE } from './trigger-events.ts';
+import { between, type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 
 /** Long enough for PD to split, merge or move a small region. */
 const GAP_US = 200 * MS_US;

@@ -1,9 +1,9 @@
 /** The restart of `tiup cluster reload` and `upgrade`. Source: TiUP `operation/upgrade.go`. */
 import { SECOND_US } from '../base/time-units.ts';
+import { nodesOfKind, type Topology } from './faults/targets.ts';
 import type { AddedEntry } from './nemesis.ts';
 import { paceOf } from './pace.ts';
-import { type FaultSpec, faultBetween, withRest } from './round.ts';
-import { nodesOfKind, type Topology } from './targets.ts';
+import { type FaultSpec, faultBetween, withRest } from './plan/round.ts';
 
 export const ROLLING_RESTART = 'rolling_restart';
 

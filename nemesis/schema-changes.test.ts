@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../cluster/sim/rng.ts';
-import { SCHEMA_CHANGES } from './fault-kinds.ts';
+import { SCHEMA_CHANGES } from './faults/fault-kinds.ts';
+import { DDL_OWNER, type Topology, topologyOf } from './faults/targets.ts';
 import type { FaultOfRound } from './nemesis.ts';
 import { SCHEMA_NEMESIS } from './schema-changes.ts';
-import { DDL_OWNER, type Topology, topologyOf } from './targets.ts';
 
 const NODES = topologyOf({ tidb: 2, tikv: 4, pd: 3 });
 const ALL_TARGETS = [...NODES.nodes.map(({ name }) => name), 'pd-leader', DDL_OWNER];

@@ -1,10 +1,10 @@
 import { SECOND_US } from '../base/time-units.ts';
-import type { PlannedFault } from './fault.ts';
-import { SCHEMA_CHANGES, SIMULATED_CHANGES } from './fault-kinds.ts';
+import type { PlannedFault } from './faults/fault.ts';
+import { SCHEMA_CHANGES, SIMULATED_CHANGES } from './faults/fault-kinds.ts';
+import { ANY_SIZE, DDL_OWNER, nodesOfKind, oneOf, someOf } from './faults/targets.ts';
 import type { FaultOfRound, Occasion, Round, SoakNemesis } from './nemesis.ts';
-import { isOffered } from './offers.ts';
-import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
-import { ANY_SIZE, DDL_OWNER, nodesOfKind, oneOf, someOf } from './targets.ts';
+import { isOffered } from './plan/offers.ts';
+import { type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 
 /** A real job and its reversal take seconds. The last turn must leave a seed time for its job. */
 const REAL_TURN_US = 32 * SECOND_US;

@@ -5,10 +5,10 @@ import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
-import { runInMemory } from '../testing/run-in-memory.ts';
-import { planProblems } from './plan-problems.ts';
+import { runInMemory } from '../testing/runs/run-in-memory.ts';
+import { topologyOf } from './faults/targets.ts';
+import { planProblems } from './plan/plan-problems.ts';
 import { FAULT_PAIRS, pairOf } from './sequences.ts';
-import { topologyOf } from './targets.ts';
 
 const RUN_US = 6 * SECOND_US;
 const TOPOLOGY = topologyOf({ tidb: 2, tikv: 3, pd: 3 });

@@ -16,13 +16,13 @@ import {
 } from '../cluster/shared/fault-points.ts';
 import { MARKED_PATH_NAMES } from '../cluster/shared/rare-paths.ts';
 import type { Suspension, TriggerEvent } from '../cluster/shared/trigger-event.ts';
-import type { UncheckedFault } from './fault.ts';
 import { pointFault } from './fault-points.ts';
+import type { UncheckedFault } from './faults/fault.ts';
+import { oneOf, someOf } from './faults/targets.ts';
+import { REGION_LEADER, THERE } from './faults/trigger-events.ts';
 import type { FaultOfRound, RandomSource, SoakNemesis } from './nemesis.ts';
+import { type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 import { CHANGE_PAIRS, regionChanges } from './region-changes.ts';
-import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
-import { oneOf, someOf } from './targets.ts';
-import { REGION_LEADER, THERE } from './trigger-events.ts';
 
 /** A longer run gets new second faults this often. */
 const ROUND_US = 300 * SECOND_US;

@@ -1,12 +1,12 @@
 import { SECOND_US } from '../base/time-units.ts';
 import type { TriggerStep } from '../cluster/shared/trigger-event.ts';
-import type { AwaitedEvent } from './fault.ts';
-import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
+import type { AwaitedEvent } from './faults/fault.ts';
+import { FAULT_KINDS, type FaultKind, isFaultName } from './faults/fault-kinds.ts';
+import { nodesOfKind, someOf, type Topology } from './faults/targets.ts';
+import { THERE } from './faults/trigger-events.ts';
 import type { FaultOfRound, Nemesis, RandomSource, SoakNemesis } from './nemesis.ts';
-import { repeatedTooEarly } from './plan-problems.ts';
-import { BRIEF_US, compressed, logUniform, withRest } from './round.ts';
-import { nodesOfKind, someOf, type Topology } from './targets.ts';
-import { THERE } from './trigger-events.ts';
+import { repeatedTooEarly } from './plan/plan-problems.ts';
+import { BRIEF_US, compressed, logUniform, withRest } from './plan/round.ts';
 
 /** The largest `nth` for each event that a fault may wait for. */
 const MAX_NTH: Readonly<Record<TriggerStep, number>> = {

@@ -6,7 +6,8 @@
  */
 
 import { SECOND_US } from '../base/time-units.ts';
-import { REGION_OPERATIONS } from './fault-kinds.ts';
+import { REGION_OPERATIONS } from './faults/fault-kinds.ts';
+import { nodesOfKind, oneOf, someOf, type Target } from './faults/targets.ts';
 import type { Nemesis, NemesisEntry, Occasion, RandomSource, Round } from './nemesis.ts';
 import {
   between,
@@ -19,8 +20,7 @@ import {
   secondsUs,
   untilTheLast,
   withRest,
-} from './round.ts';
-import { nodesOfKind, oneOf, someOf, type Target } from './targets.ts';
+} from './plan/round.ts';
 
 /** Longer than an election, shorter than it takes for a store to count as down. */
 const FIVE_MINUTES_US = 300 * SECOND_US;

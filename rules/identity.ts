@@ -1,6 +1,6 @@
 /**
  * What makes two violations the same, across seeds, nights and targets. All code compares these
- * fields. Only `runner/store/signatures/` prints them as a signature, or reads one.
+ * fields. Only `runner/signatures/` prints them as a signature, or reads one.
  */
 
 /** The identity of a violation. */

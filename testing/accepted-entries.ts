@@ -7,7 +7,7 @@ import { renderText } from '../reports/text/text.ts';
 import { DEFAULT_CONFIG } from '../runner/request/config-file.ts';
 import { parseConfig } from '../runner/settings/config.ts';
 import type { RunOptions } from '../runner/settings/options.ts';
-import { reportInMemory } from './failure-in-memory.ts';
+import { reportInMemory } from './runs/failure-in-memory.ts';
 
 /** The lines that an output tells its reader to append; empty if it offers none. */
 export function adviceIn(output: string): string {

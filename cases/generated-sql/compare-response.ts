@@ -3,7 +3,7 @@ import { counted } from '../../base/counted.ts';
 import { SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { failureText, isErrorOf } from '../shared/client/responses.ts';
+import { failureText, isErrorOf } from '../shared/responses.ts';
 import type { Effect } from './model/apply-write.ts';
 import type { ServerTraits } from './server.ts';
 import type { Transcript } from './transcript.ts';

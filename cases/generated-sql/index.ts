@@ -29,7 +29,7 @@ import { proveProgress } from '../shared/client/case-client.ts';
 import { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
 import { ArrivalSchedule, periodOf } from '../shared/client/pacing.ts';
-import { ignoreFailure } from '../shared/client/responses.ts';
+import { ignoreFailure } from '../shared/responses.ts';
 import { executeWithRetry } from '../shared/statements/setup.ts';
 import type { TransactionOptions } from '../shared/transactions/workload.ts';
 import { modeOf } from '../shared/txn-mode.ts';

@@ -3,15 +3,15 @@ import { UNCHANGED } from '../../checker/generated-sql/combinations.ts';
 import { OF_STATEMENT, SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
+import type { QueryPressure } from '../shared/pressure/case-query.ts';
+import { isCancellation } from '../shared/pressure/session-quota.ts';
 import {
   asInteger,
   failureText,
   isErrorOf,
   numberOf,
   throwIfInvalidStatement,
-} from '../shared/client/responses.ts';
-import type { QueryPressure } from '../shared/pressure/case-query.ts';
-import { isCancellation } from '../shared/pressure/session-quota.ts';
+} from '../shared/responses.ts';
 import { compareResponse } from './compare-response.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';

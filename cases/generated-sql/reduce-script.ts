@@ -4,8 +4,8 @@
  */
 import type { Mismatch, ScriptValue } from '../../checker/generated-sql/records.ts';
 import type { Client } from '../shared/client/client.ts';
-import { failureText } from '../shared/client/responses.ts';
 import { fewestParts } from '../shared/fewest-parts.ts';
+import { failureText } from '../shared/responses.ts';
 import { Judge } from './judge.ts';
 import type { ModelSelect } from './model/select.ts';
 import { NAME_PREFIX } from './model/tables.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import { isErrorOf } from '../shared/client/responses.ts';
+import { isErrorOf } from '../shared/responses.ts';
 
 test.each([
   ['[executor:8133]data inconsistency in table: t', true],

@@ -2,7 +2,7 @@
 
 import { hasFeature } from '../../base/releases.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
-import { isErrorOf, numberOf } from '../shared/client/responses.ts';
+import { isErrorOf, numberOf } from '../shared/responses.ts';
 import type { SqlSupport } from '../shared/target-context.ts';
 
 export interface Features {

@@ -4,12 +4,7 @@ import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../shared/choices.ts';
 import type { Client } from '../shared/client/client.ts';
 import { type ArrivalSchedule, PacedClient } from '../shared/client/pacing.ts';
-import {
-  COMMITTED,
-  giveUp,
-  ignoreFailure,
-  type TransactionEnd,
-} from '../shared/client/responses.ts';
+import { COMMITTED, giveUp, ignoreFailure, type TransactionEnd } from '../shared/responses.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { OPENING_TURNS, PathGenerator } from './generate/paths/operations.ts';
 import { PATH_TABLE } from './generate/paths/table.ts';

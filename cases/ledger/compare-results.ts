@@ -3,8 +3,8 @@ import type { ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
-import { integerOrNull } from '../shared/client/responses.ts';
 import { digestOf } from '../shared/pressure/result-digest.ts';
+import { integerOrNull } from '../shared/responses.ts';
 
 /** Results of up to this many rows are stored verbatim. */
 const ROWS_SHOWN = 4;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
-import { ScriptedDatabase, type ScriptedResponse } from '../../testing/scripted-database.ts';
+import { ScriptedDatabase, type ScriptedResponse } from '../../testing/runs/scripted-database.ts';
 import { PlainTransaction } from '../shared/statements/plain-transaction.ts';
 import { type Posting, performPosting } from './ledger-posting.ts';
 

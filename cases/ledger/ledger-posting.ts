@@ -9,7 +9,7 @@ import {
   integerOf,
   type TransactionEnd,
   UnexpectedAnswer,
-} from '../shared/client/responses.ts';
+} from '../shared/responses.ts';
 import type { PlainTransaction } from '../shared/statements/plain-transaction.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import {

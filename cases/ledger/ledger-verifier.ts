@@ -1,15 +1,15 @@
 import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
+import { NO_RESPONSE } from '../../checker/errors/symptoms.ts';
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { CaseClient } from '../shared/client/case-client.ts';
 import type { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
-import { integerOrNull } from '../shared/client/responses.ts';
 import { queryUnderPressure } from '../shared/pressure/case-query.ts';
 import { isCancellation, quotaOf } from '../shared/pressure/session-quota.ts';
+import { integerOrNull } from '../shared/responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, TOTAL_ROW, VERIFY } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
+import { NO_RESPONSE } from '../../checker/errors/symptoms.ts';
 import type { LoadValue, ProgressValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import {
   ScriptedDatabase,
   type ScriptedResponse,
   type Seen,
-} from '../../testing/scripted-database.ts';
+} from '../../testing/runs/scripted-database.ts';
 import {
   formatMemoryMix,
   LEDGER_DEFAULTS,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { QueryResult, SessionSource } from '../../cluster/shared/session.ts';
 import { drain } from '../../runner/run/drain.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
-import { WrappedSession } from '../shared/client/wrapped-session.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
+import { WrappedSession } from '../shared/wrapped-session.ts';
 import { ADMIN_CHECK, LEDGER_TABLE } from './ledger-sql.ts';
 
 const [, WIDE = ''] = LEDGER_TABLE.widened ?? [];

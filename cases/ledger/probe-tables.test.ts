@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { EXECUTION, type ExecutionRecord } from '../../checker/contract/execution.ts';
-import { describeGrowth, describeLastNew } from '../../reports/search-progress.ts';
+import { describeGrowth, describeLastNew } from '../../reports/wording/search-progress.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
+import { type RunInMemory, runInMemory } from '../../testing/runs/run-in-memory.ts';
 
 const MINUTE_US = 60 * SECOND_US;
 

@@ -12,7 +12,7 @@ import type { Session } from '../../cluster/shared/session.ts';
 import { type ColumnFormula, tablesOver } from '../memory/generate/tables.ts';
 import { type SearchProfile, smallSearch } from '../memory/search-profile.ts';
 import type { Choices } from '../shared/choices.ts';
-import { numberOf } from '../shared/client/responses.ts';
+import { numberOf } from '../shared/responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 
 /** Rows of a slice, however large the table has grown. */

@@ -4,8 +4,8 @@ import type { OpWith } from '../../checker/history.ts';
 import type { ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { coverageOfResult } from '../../testing/coverage-of-result.ts';
-import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
+import { coverageOfResult } from '../../testing/runs/coverage-of-result.ts';
+import { type RunInMemory, runInMemory } from '../../testing/runs/run-in-memory.ts';
 
 /** The default ledger, with a smaller table and few verifications. */
 function runLedger(settings: Settings = {}): Promise<RunInMemory> {

@@ -17,7 +17,6 @@ import type { CaseRandom } from '../shared/case-definition.ts';
 import { CaseClient } from '../shared/client/case-client.ts';
 import type { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
-import { failureText, rollBack } from '../shared/client/responses.ts';
 import { queryUnderPressure, tryUnderPressure } from '../shared/pressure/case-query.ts';
 import {
   ASSUMED_NEED_BYTES,
@@ -25,6 +24,7 @@ import {
   NO_QUOTA,
   setQuota,
 } from '../shared/pressure/session-quota.ts';
+import { failureText, rollBack } from '../shared/responses.ts';
 import { compareResults, type DigestedResult, digested } from './compare-results.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { drain } from '../../runner/run/drain.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 
 test('reading the recent transfers takes a fraction of the time of a scan', async () => {
   const settings = { accounts: 10_000, concurrency: 2, runTimeUs: 12 * SECOND_US, nemeses: [] };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { ScriptedDatabase } from '../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../testing/runs/scripted-database.ts';
 import { Client } from '../shared/client/client.ts';
 import { TableSlices } from './ledger-table-scan.ts';
 import { totalByScan } from './total-by-scan.ts';

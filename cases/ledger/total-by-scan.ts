@@ -3,12 +3,12 @@ import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Client } from '../shared/client/client.ts';
-import { failureText } from '../shared/client/responses.ts';
 import {
   currentTs,
   isCancellation,
   SERVER_LIMIT_EXCEEDED,
 } from '../shared/pressure/session-quota.ts';
+import { failureText } from '../shared/responses.ts';
 import { type SliceRecovery, sumOfLatest, type TableSlices } from './ledger-table-scan.ts';
 
 /** Errors in a row after which a scan gives up; a new snapshot may be what it needs. */

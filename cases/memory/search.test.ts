@@ -3,7 +3,7 @@ import { EXECUTION, type ExecutionRecord, isBreaching } from '../../checker/cont
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 
 test('a short search continues until a statement has exceeded its quota', async () => {
   const settings: Settings = {

@@ -9,13 +9,13 @@ import {
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
-import { EXHAUSTED, SKIPPED } from '../../checker/memory/search-log.ts';
+import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { Choices } from '../shared/choices.ts';
 import { CaseClient } from '../shared/client/case-client.ts';
 import type { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
-import { ignoreFailure } from '../shared/client/responses.ts';
+import { ignoreFailure } from '../shared/responses.ts';
 import { Attributor } from './execute/attributor.ts';
 import { Damage } from './execute/damage.ts';
 import {

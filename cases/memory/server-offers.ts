@@ -1,7 +1,7 @@
 import type { QuotaSource } from '../../checker/contract/scenario.ts';
 import { ANALYZE_QUOTA, quotaSteps } from '../../checker/contract/scenario-sql.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { ignoreFailure } from '../shared/client/responses.ts';
+import { ignoreFailure } from '../shared/responses.ts';
 import { ARBITRATOR_MODE } from './generate/scenarios.ts';
 import type { ServerAccess } from './server-access.ts';
 

@@ -1,4 +1,4 @@
-import type { Rule } from '../../checker/rule.ts';
+import type { Rule } from '../../checker/user-defined/rule.ts';
 import type { Datum, Parameter } from '../../cluster/shared/datum.ts';
 import type { Dialect, QueryResult, Session } from '../../cluster/shared/session.ts';
 

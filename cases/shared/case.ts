@@ -1,6 +1,6 @@
 import type { Excuse } from '../../checker/causes/fault-periods.ts';
-import type { Symptom } from '../../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
+import type { Symptom } from '../../checker/errors/symptoms.ts';
 import type { HistorySink } from '../../checker/history.ts';
 import type { SteadyLoad } from '../../checker/recovery/periods.ts';
 import type { CaseKeys } from '../../checker/timestamps/of-run.ts';

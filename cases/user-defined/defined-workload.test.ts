@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ScriptedDatabase } from '../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../testing/runs/scripted-database.ts';
 import { type CaseDefinition, type CaseRandom, problemOfCase } from '../shared/case-definition.ts';
 import { UserSession } from '../shared/client/user-session.ts';
 import { PlainTransaction } from '../shared/statements/plain-transaction.ts';

@@ -1,9 +1,9 @@
-import { describeAssertion, isFailedAssertion } from '../../checker/assertion.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import { RuleChecker } from '../../checker/rule-checker.ts';
-import { SETUP } from '../../checker/workload-checker.ts';
+import { describeAssertion, isFailedAssertion } from '../../checker/user-defined/assertion.ts';
+import { RuleChecker } from '../../checker/user-defined/rule-checker.ts';
+import { SETUP } from '../../checker/workload/workload-checker.ts';
 import type { CaseDefinition, NamedSession, Operation } from '../shared/case-definition.ts';
-import { UnexpectedAnswer } from '../shared/client/responses.ts';
+import { UnexpectedAnswer } from '../shared/responses.ts';
 import type { Workload, WorkloadOperation } from '../shared/transactions/workload.ts';
 import { jsonValue } from './json-value.ts';
 

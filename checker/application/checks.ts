@@ -4,7 +4,7 @@ import { idsOf } from '../../rules/catalogue/index.ts';
 import { CHECKER_FAILED, type CheckCollector, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import type { Op } from '../history.ts';
-import { EACH_OPERATION_CHECK } from '../rule-checker.ts';
+import { EACH_OPERATION_CHECK } from '../user-defined/rule-checker.ts';
 import {
   type ApplicationCheck,
   EXAMINED,

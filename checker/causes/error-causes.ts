@@ -11,12 +11,12 @@ import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
-import { codeOf } from '../contract/errors.ts';
+import { codeOf } from '../errors/errors.ts';
+import { type Symptom, symptomsOfError } from '../errors/symptoms.ts';
 import { type ErrorKind, errorKindOf } from '../statements/error-kinds.ts';
 import { verbOf } from '../statements/record.ts';
 import type { ErrorSummary } from './error-summary.ts';
 import type { Excuse, FaultPeriods } from './fault-periods.ts';
-import { type Symptom, symptomsOfError } from './symptoms.ts';
 
 type StatedCause = Extract<OwnCause, 'conflict' | 'limit' | 'KILL'>;
 

@@ -1,6 +1,7 @@
 import type { Disruption } from '../../cluster/shared/failed-request.ts';
-import type { AppliedFault } from '../../nemesis/fault.ts';
-import type { Target, TargetKind } from '../../nemesis/targets.ts';
+import type { AppliedFault } from '../../nemesis/faults/fault.ts';
+import type { Target, TargetKind } from '../../nemesis/faults/targets.ts';
+import type { Symptom } from '../errors/symptoms.ts';
 import {
   AFTERMATH_US,
   explainedBy,
@@ -10,7 +11,6 @@ import {
   stopsServer,
 } from './fault-table.ts';
 import { leavesQuorum } from './quorum.ts';
-import type { Symptom } from './symptoms.ts';
 
 /** A symptom, and the fault that explains it. */
 export interface Excuse {

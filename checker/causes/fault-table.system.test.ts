@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { type SingleFault, symptomsUnder } from '../../testing/single-fault.ts';
+import { type SingleFault, symptomsUnder } from '../../testing/runs/single-fault.ts';
+import type { Symptom } from '../errors/symptoms.ts';
 import { explainedBy, FAULT_TABLE, type FaultPlace } from './fault-table.ts';
-import type { Symptom } from './symptoms.ts';
 
 function fault(
   kind: SingleFault['fault'],

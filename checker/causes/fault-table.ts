@@ -14,8 +14,8 @@
  */
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Disruption } from '../../cluster/shared/failed-request.ts';
-import type { FaultName } from '../../nemesis/fault-kinds.ts';
-import type { Symptom } from './symptoms.ts';
+import type { FaultName } from '../../nemesis/faults/fault-kinds.ts';
+import type { Symptom } from '../errors/symptoms.ts';
 
 /** Where a fault acts, as seen by a client. Its own TiDB also counts as `any TiDB`. */
 export type FaultPlace = 'own TiDB' | 'any TiDB' | 'TiKV' | 'PD';

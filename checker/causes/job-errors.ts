@@ -1,9 +1,9 @@
 /** Which errors of a legal schema change are internal, and which of those a fault can cause. */
 
 import { ER } from '../../base/error-codes.ts';
-import { codeOf, isOutOfSpace } from '../contract/errors.ts';
+import { codeOf, isOutOfSpace } from '../errors/errors.ts';
+import type { Symptom } from '../errors/symptoms.ts';
 import { errorKindOf } from '../statements/error-kinds.ts';
-import type { Symptom } from './symptoms.ts';
 
 /** MySQL's codes, which are lower, name a problem of the statement or its table. */
 const FIRST_CODE_OF_TIDB = 8000;

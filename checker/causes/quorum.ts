@@ -1,5 +1,5 @@
-import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Target, TargetKind } from '../../nemesis/targets.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
+import type { Target, TargetKind } from '../../nemesis/faults/targets.ts';
 import { KILLS } from './fault-table.ts';
 
 interface ActiveFault extends Pick<PlannedFault, 'fault' | 'parameters'> {

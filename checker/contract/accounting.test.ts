@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { RunContract } from '../quota/run-contract.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { judge } from './judge.ts';
-import { RunContract } from './run-contract.ts';
 import type { Scenario } from './scenario.ts';
 import { signatureOf } from './signature.ts';
 

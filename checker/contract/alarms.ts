@@ -12,7 +12,7 @@
  */
 
 import { ER } from '../../base/error-codes.ts';
-import { unwrapped } from './errors.ts';
+import { unwrapped } from '../errors/errors.ts';
 import type { ExecutionRecord } from './execution.ts';
 import type { ContractViolation } from './finding.ts';
 

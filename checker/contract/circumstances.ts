@@ -1,6 +1,6 @@
 /** What has happened to an execution, in the terms of the descriptions of known defects. */
 import { ER } from '../../base/error-codes.ts';
-import { codeOf, isOutOfSpace } from './errors.ts';
+import { codeOf, isOutOfSpace } from '../errors/errors.ts';
 import {
   type Circumstance,
   type ExecutionRecord,

@@ -1,7 +1,7 @@
 import { ER } from '../../base/error-codes.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
 import type { Excuse } from '../causes/fault-periods.ts';
-import { type Symptom, symptomsOfError } from '../causes/symptoms.ts';
+import { type Symptom, symptomsOfError } from '../errors/symptoms.ts';
 import type { Scenario, SecondEvent } from './scenario.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { RunContract } from '../quota/run-contract.ts';
 import type { ExecutionRecord, LoggedPanic } from './execution.ts';
-import { RunContract } from './run-contract.ts';
 
 type Seen = Partial<ExecutionRecord>;
 

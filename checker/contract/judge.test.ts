@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { compose } from '../checker.ts';
+import { RunContract } from '../quota/run-contract.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { judge } from './judge.ts';
-import { RunContract } from './run-contract.ts';
 import { signatureOf } from './signature.ts';
 
 type Seen = Partial<ExecutionRecord>;

@@ -14,18 +14,18 @@
  * and those of them that a real TiDB shows in `accounting.ts`.
  *
  * A record carries its *scenario*, the steps that repeat it on an empty database. A bug report
- * prints those steps (`reports/bug-report/repro-steps.ts`), and `runner/servers/repeat/` executes
- * the same list. A wrong result has no stack, so experiments find its operator and trigger
+ * prints those steps (`reports/bug-report/repro-steps.ts`), and `extensions/servers/findings/`
+ * executes the same list. A wrong result has no stack, so experiments find its operator and trigger
  * (`cases/memory/execute/attributor.ts`).
  */
 
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
-import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
+import { codeOf, isRuntimeError, quotaEnding } from '../errors/errors.ts';
+import { isClusterError, symptomsOfError } from '../errors/symptoms.ts';
 import { accountingViolations } from './accounting.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
-import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractViolation, type IsExpected, PARTIAL_WRITE, worstFirst } from './finding.ts';
 import {

@@ -1,5 +1,5 @@
 /** The clause "no panic other than a known cancellation", which `explain` applies to logs too. */
-import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
+import { isIntendedPanic, logsQuotaPanic } from '../errors/errors.ts';
 import type { Crash, LoggedPanic } from './execution.ts';
 import type { ContractViolation, IsExpected } from './finding.ts';
 import { frameName, repeatedCloser, tidbFrames, topClusterFrame, topFrame } from './go-stack.ts';

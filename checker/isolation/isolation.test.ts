@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Op } from '../history.ts';
 import { OpFeed } from '../recorded/checker.ts';
 import { Scalars } from '../recorded/scalars.ts';
-import { WORKLOADS } from '../workloads.ts';
+import { WORKLOADS } from '../workload/workloads.ts';
 import { searchAll } from './index.ts';
 import { canBeReplayed } from './replay.ts';
 import { Transactions } from './transactions.ts';

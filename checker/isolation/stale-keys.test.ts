@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OpFeed } from '../recorded/checker.ts';
 import { Scalars } from '../recorded/scalars.ts';
-import { WORKLOADS } from '../workloads.ts';
+import { WORKLOADS } from '../workload/workloads.ts';
 
 interface Event {
   readonly f: string;

@@ -1,6 +1,6 @@
-import { startsOf } from '../growing.ts';
-import { PairIndex } from '../pair-index.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
+import { startsOf } from '../typed-arrays/growing.ts';
+import { PairIndex } from '../typed-arrays/pair-index.ts';
 import type { LedgerLog, LedgerTable, PostingLog } from './ledger-log.ts';
 
 /**

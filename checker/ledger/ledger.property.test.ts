@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkScript } from '../../testing/ledger-notation.ts';
+import { checkScript } from '../../testing/samples/ledger-notation.ts';
 import { GuardedChecker } from '../guarded-checker.ts';
 import type { Op } from '../history.ts';
 import { LedgerChecker } from './ledger.ts';

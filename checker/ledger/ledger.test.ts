@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkScript } from '../../testing/ledger-notation.ts';
+import { checkScript } from '../../testing/samples/ledger-notation.ts';
 
 /** A correct history with two accounts and three postings. */
 const CORRECT = `

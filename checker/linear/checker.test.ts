@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Op } from '../history.ts';
 import { OpFeed } from '../recorded/checker.ts';
 import { Scalars } from '../recorded/scalars.ts';
-import { WORKLOADS } from '../workloads.ts';
+import { WORKLOADS } from '../workload/workloads.ts';
 
 type Event = Omit<Op, 'index' | 'process'>;
 

@@ -1,10 +1,10 @@
 import { cached } from '../../base/cached.ts';
-import { GrowingInt32, GrowingUint8 } from '../growing.ts';
 import { type Analysis, AnomalyLog } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { FAIL, OK, Operations } from '../recorded/operations.ts';
 import { NIL, type Scalars } from '../recorded/scalars.ts';
+import { GrowingInt32, GrowingUint8 } from '../typed-arrays/growing.ts';
 import { ANY_STATE, IGNORED, type ObjectCall, type ObjectModel } from './object-model.ts';
 import { type Calls, type DeadEnd, OrderSearch } from './search.ts';
 

@@ -1,6 +1,6 @@
-import { PairIndex } from '../pair-index.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import type { Scalars } from '../recorded/scalars.ts';
+import { PairIndex } from '../typed-arrays/pair-index.ts';
 
 /** The result of a step that the model does not allow. */
 export const ILLEGAL = -1;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { EXECUTION } from '../contract/execution.ts';
+import { EXHAUSTED, SKIPPED } from '../contract/search-log.ts';
 import type { Op } from '../history.ts';
 import { MemoryChecker } from './memory-checker.ts';
-import { EXHAUSTED, SKIPPED } from './search-log.ts';
 
 const COMPLETED = { f: EXECUTION, value: { ending: 'completed', quotaBytes: 9, memoryBytes: 1 } };
 const SPILLED = { f: EXECUTION, value: { ending: 'spilled', quotaBytes: 9 } };

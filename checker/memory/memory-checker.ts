@@ -1,9 +1,9 @@
 import { runCheck } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
+import { SearchLog } from '../contract/search-log.ts';
 import type { Op } from '../history.ts';
 import { LEDGER_F } from '../ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from '../progress.ts';
-import { SearchLog } from './search-log.ts';
 
 /** Checks that the case `memory` has searched. Its executions go to `checker/contract/`. */
 export class MemoryChecker implements HistoryChecker {

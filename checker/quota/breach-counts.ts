@@ -1,6 +1,6 @@
 /** The quota breaches of a run as counters, and their outcomes in words. */
 import { count } from '../../base/counted.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
 import type { QuotaBreach } from './breaches.ts';
 

@@ -1,4 +1,4 @@
-import { NO_SPACE, quotaEnding } from '../contract/errors.ts';
+import { NO_SPACE, quotaEnding } from '../errors/errors.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
 import { isSessionPanic } from './quota.ts';
 import { type Episode, type Episodes, isBreach, nameOf } from './quota-evidence.ts';

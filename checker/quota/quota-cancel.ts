@@ -4,7 +4,7 @@ import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
 import type { CheckCollector } from '../check.ts';
-import { NO_SPACE } from '../contract/errors.ts';
+import { NO_SPACE } from '../errors/errors.ts';
 import { type Episode, type Episodes, isBreach, percentOf } from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
 import { objectionTo, recordOfStatement } from './simulated-record.ts';

@@ -1,5 +1,5 @@
 import { groupBy } from '../../base/group-by.ts';
-import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
+import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
 import type {
   ActionEvent,
   PanicEvent,

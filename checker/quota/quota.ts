@@ -9,7 +9,7 @@ import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { say } from '../../rules/message.ts';
 import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
 import { type Check, type CheckCollector, defineCheck } from '../check.ts';
-import { isPanicError, NO_SPACE } from '../contract/errors.ts';
+import { isPanicError, NO_SPACE } from '../errors/errors.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
 import { type Episode, type Episodes, isBreach, nameOf } from './quota-evidence.ts';

@@ -1,10 +1,10 @@
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { StatementViolation } from '../../rules/statement-violation.ts';
-import { isPanicError } from '../contract/errors.ts';
 import type { ExecutionRecord } from '../contract/execution.ts';
 import type { ContractRule } from '../contract/finding.ts';
 import { judge } from '../contract/judge.ts';
 import { folderNameOf, signatureOf } from '../contract/signature.ts';
+import { isPanicError } from '../errors/errors.ts';
 
 /**
  * The report of a simulated node on a statement, as a record for the judge. It leaves out the

@@ -1,6 +1,5 @@
 /** Passes the executions of a sweep to the judge, with what only the whole sweep shows. */
 
-import { isClusterError } from '../causes/symptoms.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { CONTRACT_CHECKS, ContractChecker, under } from '../contract/contract-checker.ts';
@@ -11,6 +10,7 @@ import {
   isBreaching,
 } from '../contract/execution.ts';
 import type { ContractFinding } from '../contract/finding.ts';
+import { isClusterError } from '../errors/symptoms.ts';
 import { hasComparedSpill, type SweepEvidence } from './sweep.ts';
 
 export const SWEEP_CHECKS = [...CONTRACT_CHECKS, 'quota.sweep-complete'] as const;

@@ -1,4 +1,4 @@
-import { GrowingFloat64, GrowingInt32, GrowingUint8 } from '../growing.ts';
+import { GrowingFloat64, GrowingInt32, GrowingUint8 } from '../typed-arrays/growing.ts';
 
 /** Codes of {@link Operations.outcome}. */
 export const OK = 0;

@@ -1,4 +1,4 @@
-import { resized } from '../growing.ts';
+import { resized } from '../typed-arrays/growing.ts';
 import { NIL, type RecordedScalar, type Scalars } from './scalars.ts';
 
 /** The history is malformed; the message says where and why. */

@@ -1,8 +1,8 @@
 /** The downtime of a fault is the longest that a client waited after its injection. */
 import { groupBy } from '../../base/group-by.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
-import type { Target } from '../../nemesis/targets.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import type { Target } from '../../nemesis/faults/targets.ts';
 import { stopsServer } from '../causes/fault-table.ts';
 import { countDowntime, type DowntimeCounts, downtimeIn } from './merged-downtime.ts';
 import type { Downtime } from './summary.ts';

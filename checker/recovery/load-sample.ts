@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
-import { codeOf } from '../contract/errors.ts';
+import { codeOf } from '../errors/errors.ts';
 import { type ErrorKind, errorKindOf } from '../statements/error-kinds.ts';
 import type { LoadFigures } from './summary.ts';
 

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { Collector } from '../../rules/collector.ts';
 import { say } from '../../rules/message.ts';
 import { symptom } from '../evidence-parts.ts';

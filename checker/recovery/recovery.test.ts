@@ -4,15 +4,15 @@ import { unjudgedSource } from '../../cases/shared/statements/recorded-session.t
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { fault } from '../../commands/mutants/mutant-recipe.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { coverageOfResult } from '../../testing/coverage-of-result.ts';
-import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
+import { coverageOfResult } from '../../testing/runs/coverage-of-result.ts';
+import { type RunInMemory, runInMemory } from '../../testing/runs/run-in-memory.ts';
 
 const SMALL: Settings = {
   preset: 'hot',

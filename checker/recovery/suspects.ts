@@ -1,6 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import { clock } from '../../base/virtual-time.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { stopsServer } from '../causes/fault-table.ts';
 
 /**

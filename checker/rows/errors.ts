@@ -1,6 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import { totalOf } from '../counters.ts';
-import type { RunCheck } from '../run-check.ts';
+import type { RunCheck } from './run-check.ts';
 
 export type ErrorCounters = {
   /** Errors that a fault explains. */

@@ -1,10 +1,10 @@
 import { count, counted } from '../../base/counted.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { samplesIn } from '../figures.ts';
 import { describeDowntime, describeFaultKind } from '../recovery/downtime-words.ts';
 import { countDowntime, type DowntimeCounters, downtimeIn } from '../recovery/merged-downtime.ts';
-import type { RunCheck } from '../run-check.ts';
 import { reportFault } from '../run-checks.ts';
+import type { RunCheck } from './run-check.ts';
 
 export type FaultCounters = {
   /** Faults that took effect, without fault points. */

@@ -7,7 +7,7 @@ import {
   describeOutcomes,
   provokedBreaches,
 } from '../quota/breach-counts.ts';
-import { type ResultRow, type RowStanding, type RunCheck, verdictRow } from '../run-check.ts';
+import { type ResultRow, type RowStanding, type RunCheck, verdictRow } from './run-check.ts';
 
 export type MemoryCounters = {
   /** Statements that exceeded a memory limit, by outcome. */

@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import { type RunCheck, verdictRow } from '../run-check.ts';
+import { type RunCheck, verdictRow } from './run-check.ts';
 
 export type MoneyCounters = {
   /** Committed transfers. */

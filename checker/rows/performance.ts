@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Figure, type Histogram, histogramOf, samplesIn } from '../figures.ts';
 import { COMPONENT_NAMES } from '../recovery/downtime-words.ts';
-import type { PerformanceSamples, RunCheck } from '../run-check.ts';
+import type { PerformanceSamples, RunCheck } from './run-check.ts';
 
 export type PerformanceCounters = {
   /** Intervals without a fault, by the successful operations per hour of the most frequent kind. */

@@ -1,6 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import type { RecoveryPeriod } from '../recovery/summary.ts';
-import { type Described, type RunCheck, verdictRow } from '../run-check.ts';
+import { type Described, type RunCheck, verdictRow } from './run-check.ts';
 
 /** The periods of `progress.recovery`, by result. */
 export type RecoveryCounts = {

@@ -2,7 +2,7 @@
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { codeOf, unwrapped } from '../contract/errors.ts';
+import { codeOf, unwrapped } from '../errors/errors.ts';
 import { type ErrorKind, NEED_DECLARATION } from './error-kinds.ts';
 import type { PossibleResponses, PossibleRows, ReturnedRow } from './record.ts';
 

@@ -1,9 +1,9 @@
 /** The one classification of the errors that a client can receive. */
 import { ER, LOCK_RETRY_LIMIT } from '../../base/error-codes.ts';
 import { sqlStateOf } from '../../base/sql-states.ts';
-import { symptomsOfError } from '../causes/symptoms.ts';
 import { alarmOfError } from '../contract/alarms.ts';
-import { codeOf, isRuntimeError, quotaEnding, unwrapped } from '../contract/errors.ts';
+import { codeOf, isRuntimeError, quotaEnding, unwrapped } from '../errors/errors.ts';
+import { symptomsOfError } from '../errors/symptoms.ts';
 
 export type ErrorKind =
   // Other clients, limits, load or faults.

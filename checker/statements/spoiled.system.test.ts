@@ -3,8 +3,8 @@ import { CASES, type CaseName } from '../../cases/index.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { hasDimensions } from '../../runner/settings/dimensions.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
-import { responsesToSpoil, runSpoiled, SPOILED_STYLES } from '../../testing/spoiled-run.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
+import { responsesToSpoil, runSpoiled, SPOILED_STYLES } from '../../testing/runs/spoiled-run.ts';
 
 const { SPOIL_SEED = '1' } = process.env;
 

@@ -1,6 +1,6 @@
 /** The operations of each workload as reads and writes of keys. */
 import type { BankTransfer } from '../workload/bank-losses.ts';
-import type { WorkloadName } from '../workloads.ts';
+import type { WorkloadName } from '../workload/workloads.ts';
 import type { Cell, KeyAccess, KeyModel, KeyRead, KeyWrite, Visibility } from './transaction.ts';
 
 /** How the statements of a workload read. */

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { CaseName } from '../../cases/index.ts';
-import { WrappedSession } from '../../cases/shared/client/wrapped-session.ts';
+import { WrappedSession } from '../../cases/shared/wrapped-session.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 
 const SHORT: Settings = {
   preset: 'hot',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TransactionOutcome } from '../../cluster/checks/events/transaction-rules.ts';
-import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
+import { NOTHING_KNOWN } from '../../testing/runs/clockwork.ts';
 import { runCheck } from '../check.ts';
 import type { Op } from '../history.ts';
 import { AcknowledgedOutcomes, OUTCOME_CHECK } from './acknowledged-outcomes.ts';

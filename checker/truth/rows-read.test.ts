@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import { newColumn } from '../../cluster/shared/columns/column.ts';
 import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
-import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
+import { NOTHING_KNOWN } from '../../testing/runs/clockwork.ts';
 import { runCheck } from '../check.ts';
 import { ROWS_CHECK, RowsRead } from './rows-read.ts';
 

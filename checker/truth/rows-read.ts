@@ -8,8 +8,8 @@ import type { StatedViolation } from '../../rules/violation.ts';
 import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
-import { halvesOf } from '../int64-halves.ts';
 import { LEDGER_F, type ReadInteger, type ReadValue } from '../ledger/ledger-ops.ts';
+import { halvesOf } from '../typed-arrays/int64-halves.ts';
 import { type DivergedReplicas, evidenceOfReplicas } from './replica-rows.ts';
 
 const TABLE = 'ledger_accounts';

@@ -1,8 +1,8 @@
 import { cached } from '../../base/cached.ts';
-import { GrowingFloat64, GrowingInt32 } from '../growing.ts';
 import { findCycles } from '../isolation/cycles.ts';
 import { addRealTime, Digraph, Edges, WR } from '../isolation/digraph.ts';
 import type { Operations } from '../recorded/operations.ts';
+import { GrowingFloat64, GrowingInt32 } from '../typed-arrays/growing.ts';
 
 /** The values that were returned for one counter, and the operation of each. */
 class CounterColumn {

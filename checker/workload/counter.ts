@@ -1,10 +1,10 @@
 import { cached } from '../../base/cached.ts';
-import { GrowingFloat64, GrowingInt32 } from '../growing.ts';
 import { keyedValue } from '../linear/object-model.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { NIL, type Scalars } from '../recorded/scalars.ts';
+import { GrowingFloat64, GrowingInt32 } from '../typed-arrays/growing.ts';
 
 /** Sums of the positive and of the negative deltas. */
 interface Sums {

@@ -1,5 +1,4 @@
 import { cached } from '../../base/cached.ts';
-import { GrowingInt32 } from '../growing.ts';
 import { findCycles } from '../isolation/cycles.ts';
 import { Digraph, Edges, WR } from '../isolation/digraph.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
@@ -7,6 +6,7 @@ import type { OperationEvent } from '../recorded/event-reader.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { NIL } from '../recorded/scalars.ts';
 import type { Tape } from '../recorded/tape.ts';
+import { GrowingInt32 } from '../typed-arrays/growing.ts';
 
 interface Message {
   readonly value: number;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../history.ts';
-import { WorkloadChecker } from '../workload-checker.ts';
+import { WorkloadChecker } from './workload-checker.ts';
 
 test.each([
   ['another client, after the first had ended', 'invalid', 1, 3],

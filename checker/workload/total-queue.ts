@@ -1,9 +1,9 @@
 import { cached } from '../../base/cached.ts';
-import { GrowingInt32 } from '../growing.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { INFO, OK } from '../recorded/operations.ts';
 import { NIL } from '../recorded/scalars.ts';
+import { GrowingInt32 } from '../typed-arrays/growing.ts';
 
 interface Tally {
   readonly enqueues: number[];

@@ -4,7 +4,7 @@ import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import type { AuditRuleId } from '../../rules/catalogue/index.ts';
 import { Collector } from '../../rules/collector.ts';
 import { drain } from '../../runner/run/drain.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { createCluster } from '../cluster.ts';
 import { PutWrite } from '../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../mvcc/records.ts';

@@ -29,16 +29,18 @@
  * Every rule is declared in `rules/catalogue/`, and counts its cases in the cluster's collector. A
  * case is counted after the conditions that exempt it, so a count of 0 means that the rule tested
  * nothing. Checks have their own predicates and lease lengths. From the nodes they import only
- * what `testing/import-rules.ts` lists: encodings, names, timeouts to wait for, and TiDB's client.
+ * what `testing/conventions/import-rules.ts` lists: encodings, names, timeouts to wait for, and
+ * TiDB's client.
  *
  * If the code of an audit throws, its checks are unknown and the run goes on (`rules/guard.ts`). If
  * that of an invariant throws, the run also ends, because other checks rely on what it records.
  *
  * The checks of the clients' history are in `checker/`.
  */
+
+export { InvariantError, InvariantsFailed, violationIn } from './assertions.ts';
 export { Auditor } from './auditor.ts';
 export { TrueCauses } from './causes/true-causes.ts';
-export { InvariantError, InvariantsFailed, violationIn } from './events/assertions.ts';
 export { Invariants } from './events/invariants.ts';
 export { EventBudget } from './progress/event-budget.ts';
 export { RequestAudit } from './requests/request-audit.ts';

@@ -1,8 +1,8 @@
+import type { MemoryUsage } from '../checks/memory/memory-record.ts';
 import { isFaultPoint } from '../shared/fault-points.ts';
 import type { RarePath } from '../shared/rare-paths.ts';
 import type { SimWorld } from '../sim/index.ts';
 import type { Reached } from '../surface.ts';
-import type { MemoryUsage } from './memory-record.ts';
 
 /** The rare paths that the memory record counts, by the name of their action. */
 const MEMORY_PATHS: Readonly<Record<string, RarePath>> = {

@@ -1,10 +1,10 @@
-import { CommitOrder, type Misorder } from '../checks/events/commit-order.ts';
 import type { Invariants } from '../checks/events/invariants.ts';
 import type { TransactionOutcome } from '../checks/events/transaction-rules.ts';
 import type { Key } from '../shared/key.ts';
 import { virtualUs } from '../shared/timestamp.ts';
 import type { TidbShared } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
+import { CommitOrder, type Misorder } from './commit-order.ts';
 import { type HeldRegion, heldRows } from './held-rows.ts';
 import { rowAt } from './row-at.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { playScript } from '../../testing/golden-script.ts';
+import { playScript } from '../../testing/golden/golden-script.ts';
 import { RaftScript } from '../../testing/raft/raft-script.ts';
 import { RAFT_BUGS, type RaftBug } from './index.ts';
 

@@ -1,4 +1,4 @@
-import { runGoldenScripts } from '../../testing/golden-script.ts';
+import { runGoldenScripts } from '../../testing/golden/golden-script.ts';
 import { SessionWorld } from '../../testing/sql/session-world.ts';
 
 runGoldenScripts(new URL('./testdata/', import.meta.url), () => new SessionWorld());

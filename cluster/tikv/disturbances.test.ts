@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { KvCluster, keyOf } from '../../testing/kv-cluster.ts';
+import { KvCluster, keyOf } from '../../testing/txn/kv-cluster.ts';
 import { ConnectionLost } from '../shared/errors.ts';
 import type { FaultPointName } from '../shared/fault-points.ts';
 import { MAX_TS } from '../shared/timestamp.ts';

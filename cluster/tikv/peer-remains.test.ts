@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { KvCluster } from '../../testing/kv-cluster.ts';
+import { KvCluster } from '../../testing/txn/kv-cluster.ts';
 import { confOf } from '../raft/index.ts';
 import { draft } from '../raft/message.ts';
 import { NO_BUGS } from '../shared/bugs.ts';

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { KvCluster } from '../../testing/kv-cluster.ts';
+import { KvCluster } from '../../testing/txn/kv-cluster.ts';
 
 test('a store reports a heartbeat when it arrives, even if it cannot execute it', () => {
   const cluster = new KvCluster();

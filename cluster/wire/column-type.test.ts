@@ -1,7 +1,7 @@
 import { createConnection } from 'mysql2/promise';
 import { expect, test } from 'vitest';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
-import { VirtualWire } from '../../testing/virtual-wire.ts';
+import { VirtualWire } from '../../testing/sql/virtual-wire.ts';
 
 test('mysql2 reads JSON as values and BIT as bytes, in the text and binary protocols', async () => {
   const wire = new VirtualWire();

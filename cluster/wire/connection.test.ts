@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { RawClient, results } from '../../testing/servers/raw-client.ts';
+import { RawClient, results } from '../../testing/sql/raw-client.ts';
 import { SqlError } from '../shared/errors.ts';
 import type { QueryResult } from '../shared/session.ts';
 import type { Account } from './auth.ts';

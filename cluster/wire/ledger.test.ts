@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
-import { VirtualWire } from '../../testing/virtual-wire.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
+import { VirtualWire } from '../../testing/sql/virtual-wire.ts';
 
 const SETTINGS = {
   seed: '32624',

@@ -1,8 +1,8 @@
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
-import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
-import type { Command, CommandRunner } from '../../testing/golden-command.ts';
-import { ExpectedError, unknownCommand } from '../../testing/golden-command.ts';
-import { runGoldenScripts } from '../../testing/golden-script.ts';
+import { WORKLOAD_NAMES } from '../../checker/workload/workloads.ts';
+import type { Command, CommandRunner } from '../../testing/golden/golden-command.ts';
+import { ExpectedError, unknownCommand } from '../../testing/golden/golden-command.ts';
+import { runGoldenScripts } from '../../testing/golden/golden-script.ts';
 import { parseInitialValue, renderHistory } from './check-command.ts';
 import { checkHistory } from './check-history.ts';
 

@@ -1,6 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { WorkloadDetector } from '../../checker/detect-workload.ts';
 import type { HistoryCut } from '../../checker/invocations.ts';
 import { isForbiddenBy, type RuledOut, ruledOutBy } from '../../checker/isolation/models.ts';
 import { MISSING_OPERATIONS, mayBeMissingWrite } from '../../checker/missing-writes.ts';
@@ -8,16 +7,17 @@ import type { HistoryAnomaly } from '../../checker/recorded/anomaly.ts';
 import { HistoryReader } from '../../checker/recorded/history-reader.ts';
 import { Scalars } from '../../checker/recorded/scalars.ts';
 import { HistoryError } from '../../checker/recorded/tape.ts';
+import { WithTimestamps } from '../../checker/recorded/with-timestamps.ts';
 import { KEYED_WORKLOADS } from '../../checker/timestamps/accesses.ts';
-import { WithTimestamps } from '../../checker/timestamps/of-file.ts';
+import { WorkloadDetector } from '../../checker/workload/detect-workload.ts';
 import {
   type HistoryHints,
   WITH_INITIAL_VALUE,
   WORKLOAD_NAMES,
   WORKLOADS,
   type WorkloadName,
-} from '../../checker/workloads.ts';
-import { printable } from '../../reports/text/printable.ts';
+} from '../../checker/workload/workloads.ts';
+import { printable } from '../../reports/terminal/printable.ts';
 import { CheckGuard } from '../../rules/guard.ts';
 import { STRONGEST } from './check-options.ts';
 

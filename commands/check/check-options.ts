@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { ModelName } from '../../checker/isolation/models.ts';
-import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
+import { WORKLOAD_NAMES } from '../../checker/workload/workloads.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { Texts } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { versions } from '../../runner/store/version.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
-import { newProject } from '../../testing/own-case.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { newProject } from '../../testing/commands/own-case.ts';
 import { checkCommand, renderHistory } from './check-command.ts';
 import { checkRun } from './check-run.ts';
 

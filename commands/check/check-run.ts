@@ -4,10 +4,10 @@ import { type CheckResult, compose, type HistoryChecker } from '../../checker/ch
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { MAY_EXPLAIN } from '../../checker/missing-writes.ts';
+import { anomaliesOf } from '../../checker/recorded/with-timestamps.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
-import { anomaliesOf } from '../../checker/timestamps/of-file.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
-import { SETUP, WorkloadChecker } from '../../checker/workload-checker.ts';
+import { SETUP, WorkloadChecker } from '../../checker/workload/workload-checker.ts';
 import { caseFor } from '../../runner/phases/case-for.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';

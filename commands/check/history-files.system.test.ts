@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { systemProgram } from '../../testing/servers/system-package.ts';
+import { systemProgram } from '../../testing/programs/system-package.ts';
 import { checkHistory } from './check-history.ts';
 import { STRONGEST } from './check-options.ts';
 import { historyChunks } from './history-files.ts';

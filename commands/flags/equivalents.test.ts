@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { buildProgram } from '../program.ts';
 import { rejectUnfollowed } from './equivalents.ts';
 

@@ -6,7 +6,7 @@
 import { type Flags, formatCommand, formatFlags } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { CASES, kindNamed } from '../../cases/index.ts';
-import { CLIENT_POINTS, termsOf } from '../../runner/servers/fault/failpoints/client-points.ts';
+import { CLIENT_POINTS, termsOf } from '../../nemesis/faults/client-failpoints.ts';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import { SWITCH } from '../../runner/settings/scalar.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { readArguments } from './arguments.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-passwords-'));

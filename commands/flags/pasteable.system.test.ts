@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { PROGRAM } from '../../testing/program.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 
 const PLAN = 'faults:\n  - { at: 1s, until: 2s, fault: pause, target: tikv-0 }\n';
 const CONFIG = 'run-time: 4s\ncluster: { tidb: 1 }\nledger: { accounts: 2, concurrency: 1 }\n';

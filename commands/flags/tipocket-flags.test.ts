@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { readArguments } from './arguments.ts';
 
 function understood(line: string) {

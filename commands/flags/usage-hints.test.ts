@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../runner/settings/config.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
-import { type CommandExit, wavetankIn } from '../../testing/command-line.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { type CommandExit, wavetankIn } from '../../testing/commands/command-line.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import { buildProgram } from '../program.ts';
 
 function planWith(config: string, ...flags: string[]): Promise<CommandExit> {

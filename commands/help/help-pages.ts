@@ -1,6 +1,6 @@
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
-import { LIST_KINDS } from '../list-kinds.ts';
+import { LIST_KINDS } from '../list/list-kinds.ts';
 
 export interface HelpPage {
   /** Its line in the overview. */

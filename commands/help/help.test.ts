@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { buildProgram } from '../program.ts';
 import { pageOf } from './help.ts';
 

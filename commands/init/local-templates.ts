@@ -1,7 +1,7 @@
 /** Turns the templates for the simulation into those for `--target local`. */
 
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
-import { AUDITED_SEED_LIMITS } from '../../runner/servers/target.ts';
+import { AUDITED_SEED_LIMITS } from '../../runner/settings/servers-target.ts';
 
 const TIDB_VERSION = 'v8.5.5';
 

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { LocalMachine } from '../../extensions/servers/testing/local-machine.ts';
 import { packageRoot } from '../../package-root.ts';
-import { findProgram } from '../../runner/servers/process/find-program.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
-import { PROGRAM } from '../../testing/program.ts';
-import { LocalMachine } from '../../testing/servers/local-machine.ts';
-import { systemProgram } from '../../testing/servers/system-package.ts';
+import { findProgram } from '../../runner/settings/find-program.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
+import { systemProgram } from '../../testing/programs/system-package.ts';
 
 const WORKFLOW = '.github/workflows/wavetank-nightly.yml';
 

@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseName } from '../../cases/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 

@@ -59,7 +59,7 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'sql.replaceRefusesDuplicate': '`checker/statements/spoiled.system.test.ts`',
   'sql.replacedRowNotCounted': '`checker/statements/spoiled.system.test.ts`',
   'sql.unchangedRowNotLocked': '`cluster/checks/locks/lock-audit.test.ts`',
-  'mem.cancelHangs': '`commands/quota/simulated-sweep.system.test.ts`',
+  'mem.cancelHangs': '`extensions/quota/simulated-sweep.system.test.ts`',
   'mem.goroutineStuckInSend': OF_COPR,
   'mem.rateLimit.suspendAll': OF_COPR,
   'mem.rateLimit.tokenNotReturned': OF_COPR,
@@ -110,8 +110,7 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
   'ledger.no-phantom':
     '`truth.outcomes` detects the same defects, but is not available on a real database',
   'history.timestamps': 'the invariants detect the same defects, but not on a real database',
-  'truth.order':
-    '`cluster/checks/events/commit-order.test.ts` gives it commits that are out of order',
+  'truth.order': '`cluster/inspect/commit-order.test.ts` gives it commits that are out of order',
   ...sameReason(
     'generated-sql',
     ['contents', 'results', 'plans', 'partitions', 'quota', 'conflicts'],
@@ -128,7 +127,7 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
       'no-nested-begin',
       'check',
     ],
-    '`app/workload/checks.test.ts` seeds a bug in an application for it',
+    '`extensions/applications/workload/checks.test.ts` seeds a bug in an application for it',
   ),
   ...sameReason(
     'app',

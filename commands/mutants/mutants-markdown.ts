@@ -1,6 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
-import { joined } from '../../reports/text/terminal.ts';
+import { joined } from '../../reports/terminal/terminal.ts';
 import type { MutantsReport } from './mutants-report.ts';
 import { MUTANT_COLUMNS, mutantCells } from './mutants-text.ts';
 

@@ -1,13 +1,13 @@
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
-import { framed } from '../../reports/text/framed.ts';
+import { framed } from '../../reports/terminal/framed.ts';
 import {
   joined,
   oneLine,
   painted,
   shortened,
   type TextOptions,
-} from '../../reports/text/terminal.ts';
+} from '../../reports/terminal/terminal.ts';
 import type { MutantResult, MutantRun } from './mutants.ts';
 import type { MutantsReport } from './mutants-report.ts';
 

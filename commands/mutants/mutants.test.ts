@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import { planProblems } from '../../nemesis/plan-problems.ts';
+import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
 import {
   describeFaults,

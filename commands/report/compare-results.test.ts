@@ -7,7 +7,7 @@ import { compareResults } from '../../reports/comparison/compare.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
 import { comparedRun } from '../../runner/compare/compared-run.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { measuredSeeds } from '../../testing/samples/sample-measured.ts';
 import { SAMPLE_RESULTS } from '../../testing/samples/sample-soak.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';

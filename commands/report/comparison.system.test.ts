@@ -6,10 +6,10 @@ import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { measuredSeeds } from '../../testing/samples/sample-measured.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
-import { shareBrowser } from '../../testing/shared-browser.ts';
 
 const withPage = shareBrowser();
 const home = mkdtempSync(join(tmpdir(), 'wavetank-comparison-'));

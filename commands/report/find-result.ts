@@ -4,14 +4,14 @@ import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { oneLine } from '../../reports/terminal/terminal.ts';
+import { readSweep, sweepsIn } from '../../runner/report/saved-sweep.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../runner/store/run-status.ts';
-import { readSweep, sweepsIn } from '../quota/saved-sweep.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
 import { type WorstSoak, worstOfNight } from './last-night.ts';
 

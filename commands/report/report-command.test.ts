@@ -14,7 +14,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { lockFolder } from '../../runner/soak/folder-lock.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
 
 const FAILED = 'store/bank/20261226T062335Z-1';
@@ -27,7 +27,7 @@ const report = (...args: string[]) => wavetankIn(home, 'report', ...args);
 
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'wavetank-report-command-'));
-  const saved = fileURLToPath(new URL('../../testing/third-trace/kept', import.meta.url));
+  const saved = fileURLToPath(new URL('../../testing/releases/0.2.0/kept', import.meta.url));
   cpSync(saved, at('store'), { recursive: true });
   vi.stubEnv('BROWSER', 'none');
 });
@@ -62,7 +62,7 @@ describe('wavetank report', () => {
   });
 
   it('renders a soak of release 0.1.0', async () => {
-    const saved = fileURLToPath(new URL('../../testing/first-trace/kept', import.meta.url));
+    const saved = fileURLToPath(new URL('../../testing/releases/0.1.0/kept', import.meta.url));
     cpSync(saved, at('first'), { recursive: true });
     const [soak = ''] = SoakFolder.all(at('first'));
     expect(await report(soak)).toMatchObject({

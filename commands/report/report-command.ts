@@ -1,6 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { printable } from '../../reports/terminal/printable.ts';
 import { renderComparisonText } from '../../reports/text/comparison-text.ts';
-import { printable } from '../../reports/text/printable.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';

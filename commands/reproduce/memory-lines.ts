@@ -1,6 +1,6 @@
 import type { LineRun, MemoryLineKind } from '../../reports/model/reproduction.ts';
+import { LogEntry } from '../../runner/logs/log-entry.ts';
 import { kindOf, labelOfKind } from '../../runner/report/memory-line-kinds.ts';
-import { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 
 /** The value of a field of a line in the unified format. */
 export function fieldOf(line: string, name: string): string | undefined {

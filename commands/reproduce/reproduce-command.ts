@@ -1,12 +1,14 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { reproduceOnServer } from '../../extensions/quota/reproduce/on-server.ts';
+import { renderServerReproduction } from '../../extensions/quota/reproduce/server-reproduction-text.ts';
+import { type RealTarget, realTarget } from '../../extensions/servers/real-target.ts';
 import type { ColumnResult } from '../../reports/model/reproduction.ts';
-import { ISSUE_SUMMARY } from '../../reports/reproduction-outcome.ts';
+import { wrap } from '../../reports/terminal/wrap.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
-import { wrap } from '../../reports/text/wrap.ts';
+import { ISSUE_SUMMARY } from '../../reports/wording/reproduction-outcome.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { parseJobs, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
-import { type RealTarget, realTarget } from '../../runner/servers/real-target.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -14,11 +16,9 @@ import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, sayFor } from '../shared/output.ts';
-import { reproduceOnServer } from './on-server.ts';
 import { reproduce } from './reproduce.ts';
 import { REPRODUCE_DEFAULTS, type ReproduceFlags } from './reproduce-options.ts';
 import { fullScenario, quickScenario } from './scenario.ts';
-import { renderServerReproduction } from './server-reproduction-text.ts';
 import { writeReproduction } from './write-reproduction.ts';
 
 const SIMULATION_FLAGS = [

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import type { ReproductionPicture } from '../../reports/drawing/page-data.ts';
+import { renderReproductionHtml } from '../../reports/html/reproduction-html.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
-import type { ReproductionPicture } from '../../reports/page-data.ts';
-import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';

@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import { UsageError } from '../../base/usage-error.ts';
-import { printable } from '../../reports/text/printable.ts';
-import { wrap } from '../../reports/text/wrap.ts';
-import type { ServerOptions } from '../../runner/servers/start/servers.ts';
+import type { ServerOptions } from '../../extensions/servers/start/servers.ts';
+import { printable } from '../../reports/terminal/printable.ts';
+import { wrap } from '../../reports/terminal/wrap.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 
 export interface ConfirmFlags {
@@ -33,7 +33,7 @@ export async function confirm(lines: readonly string[], flags: ConfirmFlags): Pr
 /** Asks before memory defects are provoked on servers that Wavetank does not start. */
 export async function confirmPressure(options: ServerOptions, flags: ConfirmFlags): Promise<void> {
   if (targetOf(options).isDisposable) return;
-  const { realTarget } = await import('../../runner/servers/real-target.ts');
+  const { realTarget } = await import('../../extensions/servers/real-target.ts');
   if (realTarget(options).isDisposable) return;
   await confirm(
     [

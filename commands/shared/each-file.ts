@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { oneLine } from '../../reports/terminal/terminal.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /** A file that a command could not read. */

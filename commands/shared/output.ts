@@ -1,4 +1,4 @@
-import type { TextOptions } from '../../reports/text/terminal.ts';
+import type { TextOptions } from '../../reports/terminal/terminal.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { pasteable } from '../flags/pasteable.ts';
 

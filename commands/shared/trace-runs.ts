@@ -1,4 +1,4 @@
-import { messageOf } from '../../checker/error-message.ts';
+import { messageOf } from '../../checker/errors/error-message.ts';
 import { progressOn, SILENT } from '../../runner/run/progress.ts';
 import { traceSavedRun } from '../../runner/run/trace-failure.ts';
 import { warn } from '../../runner/run/warn.ts';

@@ -1,4 +1,4 @@
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import type {
   Boundary,
   Contribution,

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { fewestParts } from '../../cases/shared/fewest-parts.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from '../../runner/shrink/failing-run.ts';

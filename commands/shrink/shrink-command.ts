@@ -4,18 +4,18 @@ import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
-import { framed } from '../../reports/text/framed.ts';
+import { framed } from '../../reports/terminal/framed.ts';
+import { fitted, type TextOptions } from '../../reports/terminal/terminal.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
-import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
 import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { savedFindings } from '../repeat/saved-findings.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
+import { savedFindings } from '../shared/saved-findings.ts';
 import { runNamed } from '../shared/saved-run.ts';
 import type { NotReproduced } from './shrink.ts';
 import type { ShrinkFlags } from './shrink-options.ts';
@@ -32,7 +32,11 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   const jobs = parseJobs(flags) ?? availableParallelism();
   const saved = await savedFindings(run, flags);
   if (saved)
-    return (await import('../repeat/shrink-findings.ts')).shrinkFindings(saved, flags, budgetMs);
+    return (await import('../../extensions/servers/findings/shrink-findings.ts')).shrinkFindings(
+      saved,
+      flags,
+      budgetMs,
+    );
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
   const { ShrinkProgress } = await import('./shrink-progress.ts');

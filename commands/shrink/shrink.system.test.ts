@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 
 /** Generous, for a busy machine. */
 const TIMEOUT_MS = 240_000;

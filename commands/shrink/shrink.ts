@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-report.ts';
-import { actingTimes } from '../../reports/text/plan-outcome.ts';
+import { actingTimes } from '../../reports/wording/plan-outcome.ts';
 import { pageOf, render } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { headlineCheck, withAnyHarm } from '../../runner/run/failed-check.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-new-loss-'));
 afterAll(() => rmSync(folder, { recursive: true }));

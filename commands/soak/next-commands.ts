@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
-import { describeEarlierSeeds } from '../../reports/run-warnings.ts';
+import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';

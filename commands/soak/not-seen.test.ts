@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { inFolder } from '../../runner/soak/soak-report.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import {
   SAMPLE_RESULTS,
   sampleResult,
   sampleSoakReport,
 } from '../../testing/samples/sample-soak.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
 
 const RED = SAMPLE_RESULTS.filter(({ seed }) => seed === '11');
 const GREEN = ['v8.5.0', 'v6.5.0'].map((version, seed) =>

@@ -61,8 +61,8 @@ import {
 } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
+import { REDIS_ADDRESS } from '../flags/redis-address.ts';
 import { withGivenFaults } from './given-faults.ts';
-import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { restrictSwarm } from './restrict-swarm.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 

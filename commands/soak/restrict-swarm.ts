@@ -3,23 +3,23 @@
 import { availableParallelism } from 'node:os';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
-import { canMix } from '../../nemesis/mix.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
-import { parseSettings } from '../../runner/request/parse-flags.ts';
-import { assertHasQuota, releaseOf } from '../../runner/servers/connect/server-info.ts';
+import { assertHasQuota, releaseOf } from '../../extensions/servers/connect/server-info.ts';
 import {
   type RealTarget,
   realTarget,
   rejectImpossibleFaults,
   withNodesOf,
-} from '../../runner/servers/real-target.ts';
-import type { Opening } from '../../runner/servers/start/servers.ts';
+} from '../../extensions/servers/real-target.ts';
+import { possibleOn } from '../../extensions/servers/soak/generate-on-target.ts';
+import { LOCAL_STORES } from '../../extensions/servers/soak/local-cluster.ts';
+import type { Opening } from '../../extensions/servers/start/servers.ts';
+import { canMix } from '../../nemesis/mix.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assertCounts, targetOf } from '../../runner/settings/target.ts';
-import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
-import { possibleOn } from '../../runner/soak/generate-on-target.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf } from '../../runner/soak/plan-files.ts';
 import type { SoakPlan } from '../../runner/soak/soak-folder.ts';
@@ -99,7 +99,7 @@ async function askServers(
   plan: FaultPlan,
   { options, say, out }: SoakStart,
 ): Promise<Pick<Swarm, 'product' | 'version'>> {
-  const { openWorld } = await import('../../runner/servers/open-world.ts');
+  const { openWorld } = await import('../../extensions/servers/open-world.ts');
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
   say(`checking which faults ${target.name} supports`);
   // The first seed drops the table that this leaves behind.

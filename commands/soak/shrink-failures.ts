@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { messageOf } from '../../checker/error-message.ts';
+import { messageOf } from '../../checker/errors/error-message.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { oneLine } from '../../reports/terminal/terminal.ts';
 import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';

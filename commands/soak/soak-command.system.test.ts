@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 
 let folder = '';
 beforeEach(() => {

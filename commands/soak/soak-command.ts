@@ -52,7 +52,9 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     ...target.soak.limits,
   });
   if (!target.isDisposable) {
-    const { undoLeftovers } = await import('../../runner/servers/start/existing/undo-journal.ts');
+    const { undoLeftovers } = await import(
+      '../../extensions/servers/start/existing/undo-journal.ts'
+    );
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.
@@ -79,7 +81,7 @@ async function runnerOf(
   progress: SoakProgress,
 ): Promise<{ readonly runner: SeedRunner; readonly jobs: number }> {
   if (queue === undefined) return { runner: localSeeds(ownProgram()), jobs };
-  const { QueuedSeeds, SEEDS_QUEUED } = await import('./queue/queued-seeds.ts');
+  const { QueuedSeeds, SEEDS_QUEUED } = await import('../../extensions/queue/queued-seeds.ts');
   const runner = await QueuedSeeds.open(queue, folder.record, forMs);
   const workers = await runner.workers();
   const there = workers === 0 ? 'no workers yet' : `workers: ${workers}`;

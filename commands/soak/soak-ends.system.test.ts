@@ -7,9 +7,9 @@ import { execa } from 'execa';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
-import { diskFullFor } from '../../testing/full-disk.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { callsIn, type FakeRun, fakeWorker } from '../../testing/commands/fake-worker.ts';
+import { diskFullFor } from '../../testing/commands/full-disk.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 
 /**
  * Terminates the real program in every way that can happen overnight. Only its workers are

@@ -16,9 +16,9 @@ import {
 } from '../../reports/failures/describe.ts';
 import { describeNovelty } from '../../reports/failures/novelty.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
+import { joined, shortened } from '../../reports/terminal/terminal.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
-import { joined, shortened } from '../../reports/text/terminal.ts';
-import { asSentence, signed } from '../../reports/wording.ts';
+import { asSentence, signed } from '../../reports/wording/wording.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
 import { formatShard, type Shard } from '../../runner/soak/soak-seeds.ts';

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
+import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/commands/xml.ts';
 import {
   SAMPLE_RESULTS,
   sampleResult,
   sampleSoakReport,
 } from '../../testing/samples/sample-soak.ts';
-import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
 import { renderSoakJunit } from './soak-junit.ts';
 
 describe('JUnit XML of a soak', () => {

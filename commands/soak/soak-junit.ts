@@ -1,8 +1,8 @@
 import { describeHarms, renderSuite } from '../../reports/ci/junit.ts';
-import { withDefects } from '../../reports/target-name.ts';
+import { joined } from '../../reports/terminal/terminal.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
-import { joined } from '../../reports/text/terminal.ts';
-import { signed } from '../../reports/wording.ts';
+import { withDefects } from '../../reports/wording/target-name.ts';
+import { signed } from '../../reports/wording/wording.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';

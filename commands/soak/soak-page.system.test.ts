@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
-import { shareBrowser } from '../../testing/shared-browser.ts';
 import { renderSoakPage } from './soak-page.ts';
 
 const withPage = shareBrowser();

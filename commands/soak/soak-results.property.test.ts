@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ALL_RULES } from '../../checker/catalogue.ts';
 import type { Counters } from '../../checker/counters.ts';
+import { ALL_RULES } from '../../checker/rows/catalogue.ts';
 import { describeHarm, HARMS, harmsData } from '../../rules/harm.ts';
 import {
   ResultsLog,
@@ -15,9 +15,9 @@ import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { acceptableOf } from '../../runner/store/acceptable.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { sampleViolation } from '../../testing/samples/sample-violation.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 import { githubNoteOfSoak } from './soak-github.ts';
 import { renderSoakJunit } from './soak-junit.ts';

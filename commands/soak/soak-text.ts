@@ -1,5 +1,4 @@
 import { counted } from '../../base/counted.ts';
-import { acceptLines, WAVETANK_DEFECT } from '../../reports/expected.ts';
 import {
   describeExtent,
   describeTimes,
@@ -8,10 +7,7 @@ import {
 } from '../../reports/failures/describe.ts';
 import { describeNovelty } from '../../reports/failures/novelty.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
-import { describeEarlierSeeds } from '../../reports/run-warnings.ts';
-import { headlineLines } from '../../reports/text/evidence-text.ts';
-import { RESULT_COLUMNS, rowLines } from '../../reports/text/row-lines.ts';
-import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
+import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
 import {
   fitted,
   joined,
@@ -19,8 +15,12 @@ import {
   painted,
   shortened,
   type TextOptions,
-} from '../../reports/text/terminal.ts';
-import { signed } from '../../reports/wording.ts';
+} from '../../reports/terminal/terminal.ts';
+import { headlineLines } from '../../reports/text/evidence-text.ts';
+import { RESULT_COLUMNS, rowLines } from '../../reports/text/row-lines.ts';
+import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
+import { acceptLines, WAVETANK_DEFECT } from '../../reports/wording/expected.ts';
+import { signed } from '../../reports/wording/wording.ts';
 import { adviceOf } from '../../runner/soak/expected-findings.ts';
 import { describeNotSeen } from '../../runner/soak/soak-history.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';

@@ -8,8 +8,8 @@ import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { withPage } from '../../testing/browser.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
+import { withPage } from '../../testing/programs/browser.ts';
 
 const DEFECTS = 'client.undeterminedAsFail,mem.spillFileLeak,raft.followerSkipsWrite';
 const SOAK = ['soak', 'ledger', '--run-time=20s', '--jobs=1', '--no-shrink', `--bug=${DEFECTS}`];

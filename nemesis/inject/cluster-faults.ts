@@ -1,8 +1,8 @@
 import { formatFlags } from '../../base/format-command.ts';
 import type { NodeKind } from '../../cluster/shared/node-kind.ts';
 import type { NodeInfo, PdView, RegionOperationProgress } from '../../cluster/surface.ts';
-import type { PlannedFault } from '../fault.ts';
-import { isRegionOperation } from '../fault-kinds.ts';
+import type { PlannedFault } from '../faults/fault.ts';
+import { isRegionOperation } from '../faults/fault-kinds.ts';
 import {
   type FaultHandler,
   type FaultHost,

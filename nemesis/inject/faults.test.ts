@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { BareHost } from '../../testing/fault-host.ts';
-import type { PlannedFault } from '../fault.ts';
+import { BareHost } from '../../testing/faults/fault-host.ts';
+import type { PlannedFault } from '../faults/fault.ts';
+import { topologyOf } from '../faults/targets.ts';
 import { NEMESES } from '../index.ts';
-import { makePlan } from '../plan.ts';
-import { topologyOf } from '../targets.ts';
+import { makePlan } from '../plan/plan.ts';
 import { simulatedSite } from './index.ts';
 import { Injector } from './inject.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultSurface, NodeInfo, Refusal } from '../../cluster/surface.ts';
-import type { PlannedFault } from '../fault.ts';
-import { isRole, type Role } from '../targets.ts';
+import type { PlannedFault } from '../faults/fault.ts';
+import { isRole, type Role } from '../faults/targets.ts';
 
 /** The part of a cluster that a fault uses: its fault surface and its virtual clock. */
 export interface FaultHost extends FaultSurface {

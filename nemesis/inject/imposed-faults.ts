@@ -2,8 +2,8 @@ import { counted } from '../../base/counted.ts';
 import type { Faulty } from '../../cluster/sim/faulty.ts';
 import type { LinkFault } from '../../cluster/sim/link-fault.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
-import type { PlannedFault } from '../fault.ts';
-import { parametersOf } from '../fault-kinds.ts';
+import type { PlannedFault } from '../faults/fault.ts';
+import { parametersOf } from '../faults/fault-kinds.ts';
 import {
   type FaultHandler,
   type FaultHost,

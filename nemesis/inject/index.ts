@@ -6,8 +6,8 @@
 
 import type { TriggerEvent } from '../../cluster/shared/trigger-event.ts';
 import type { DiskFault } from '../../cluster/sim/disk.ts';
-import type { PlannedFault } from '../fault.ts';
-import type { FaultName, WorkInFlight } from '../fault-kinds.ts';
+import type { PlannedFault } from '../faults/fault.ts';
+import type { FaultName, WorkInFlight } from '../faults/fault-kinds.ts';
 import { processFault, regionOperation, scaleOut, scheduler } from './cluster-faults.ts';
 import { type EventPlace, placeOf } from './event-place.ts';
 import {

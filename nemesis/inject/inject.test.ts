@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { BareHost } from '../../testing/fault-host.ts';
-import type { FaultRecord, PlannedFault } from '../fault.ts';
+import { BareHost } from '../../testing/faults/fault-host.ts';
+import type { FaultRecord, PlannedFault } from '../faults/fault.ts';
 import { type ArmedFault, simulatedSite } from './index.ts';
 import { Injector } from './inject.ts';
 

@@ -1,9 +1,9 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { AppliedFault, FaultRecord, PlannedFault } from '../fault.ts';
-import { countsAsFault, FAULT_KINDS, isMild } from '../fault-kinds.ts';
-import type { FaultPlan } from '../plan.ts';
+import type { AppliedFault, FaultRecord, PlannedFault } from '../faults/fault.ts';
+import { countsAsFault, FAULT_KINDS, isMild } from '../faults/fault-kinds.ts';
+import { isAimed, REGION_LEADER } from '../faults/trigger-events.ts';
+import type { FaultPlan } from '../plan/plan.ts';
 import { pairOf } from '../sequences.ts';
-import { isAimed, REGION_LEADER } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
 import { Triggers } from './triggers.ts';
 

@@ -1,6 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import type { Faulty } from '../../cluster/sim/faulty.ts';
-import type { PlannedFault } from '../fault.ts';
+import type { PlannedFault } from '../faults/fault.ts';
 import type { ArmedFault, FaultHandler, NotNow } from './handler.ts';
 import { imposed } from './imposed-faults.ts';
 

@@ -1,6 +1,6 @@
 import { cached } from '../../base/cached.ts';
-import type { AwaitedEvent, PlannedFault } from '../fault.ts';
-import { MAX_WAIT_US, type WorkInFlight } from '../fault-kinds.ts';
+import type { AwaitedEvent, PlannedFault } from '../faults/fault.ts';
+import { MAX_WAIT_US, type WorkInFlight } from '../faults/fault-kinds.ts';
 import type { EventPlace } from './event-place.ts';
 import type { FaultSite } from './index.ts';
 

@@ -7,7 +7,7 @@ import {
 import { checkOf } from '../../rules/catalogue/index.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import type { RunSummary } from '../model/run-summary.ts';
-import { oneLine } from '../text/terminal.ts';
+import { oneLine } from '../terminal/terminal.ts';
 
 /** `3 findings: 2 new, 1 expected, worst first`. */
 export function findingsHeading(findings: readonly BriefFinding[]): string {

@@ -1,7 +1,7 @@
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
-import { oneLine } from '../text/terminal.ts';
-import { asSentence } from '../wording.ts';
+import { oneLine } from '../terminal/terminal.ts';
+import { asSentence } from '../wording/wording.ts';
 import {
   describeIssue,
   describeRate,

@@ -1,6 +1,6 @@
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
-import { oneLine } from '../text/terminal.ts';
+import { oneLine } from '../terminal/terminal.ts';
 import { describeIssue, describeRate } from './finding-words.ts';
 import { titleOf } from './trigger.ts';
 

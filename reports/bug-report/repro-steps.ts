@@ -1,6 +1,6 @@
 /**
  * The statements of a bug report, as data. The SQL script and the program print these steps, and
- * `runner/servers/repeat/script-runner.ts` executes them to measure the rate. A step that is
+ * `extensions/servers/findings/script-runner.ts` executes them to measure the rate. A step that is
  * added here is therefore in all three.
  */
 import type { ContractFinding } from '../../checker/contract/finding.ts';

@@ -3,9 +3,9 @@ import type { Evidence } from '../../rules/evidence.ts';
 import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
-import { type EvidenceTable, evidenceTables, sqlLine } from '../server-evidence.ts';
-import { faultsAround } from '../text/plan-outcome.ts';
-import { asSentence } from '../wording.ts';
+import { faultsAround } from '../wording/plan-outcome.ts';
+import { type EvidenceTable, evidenceTables, sqlLine } from '../wording/server-evidence.ts';
+import { asSentence } from '../wording/wording.ts';
 import { fenced } from './issue-text.ts';
 
 interface ReportedViolation extends Pick<Headline, 'sentence' | 'rule'> {

@@ -1,18 +1,18 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
-import { entryLines, howToAccept, WAVETANK_DEFECT } from '../expected.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { FailureAdvice, Headline } from '../model/run-summary.ts';
-import { panicLine } from '../panics.ts';
-import { rowsOfRun } from '../run-rows.ts';
-import { describeAllHarms, leadOfRun, titleOfRun } from '../run-title.ts';
-import { earlyEndOf } from '../standing.ts';
-import { testedByRun } from '../target-name.ts';
+import { rowsOfRun } from '../summary/run-rows.ts';
+import { describeAllHarms, leadOfRun, titleOfRun } from '../summary/run-title.ts';
+import { earlyEndOf } from '../summary/standing.ts';
+import { printable } from '../terminal/printable.ts';
+import { oneLine } from '../terminal/terminal.ts';
 import { headlineLines } from '../text/evidence-text.ts';
-import { printable } from '../text/printable.ts';
 import { linesOfRow } from '../text/row-lines.ts';
-import { oneLine } from '../text/terminal.ts';
-import { seededDefects, signed, violatedOrNot } from '../wording.ts';
+import { entryLines, howToAccept, WAVETANK_DEFECT } from '../wording/expected.ts';
+import { panicLine } from '../wording/panics.ts';
+import { testedByRun } from '../wording/target-name.ts';
+import { seededDefects, signed, violatedOrNot } from '../wording/wording.ts';
 
 /** The result of a command, formatted for GitHub Actions. */
 export interface GithubNote {

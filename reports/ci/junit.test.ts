@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { invalid, valid } from '../../testing/check-results.ts';
+import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/commands/xml.ts';
+import { invalid, valid } from '../../testing/samples/check-results.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
-import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
 import { renderJunit } from './junit.ts';
 
 describe('JUnit XML', () => {

@@ -1,21 +1,21 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
-import { isNotExercised, whyNotExercised } from '../check-counts.ts';
-import { describeExpected } from '../expected.ts';
 import { harmsOfRun } from '../failures/of-run.ts';
+import { escapeHtml } from '../html/template.ts';
 import type { ReportedCheck, RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
-import { panicLine } from '../panics.ts';
-import { rowsOfRun } from '../run-rows.ts';
-import { titleOfRun } from '../run-title.ts';
-import { targetName } from '../target-name.ts';
-import { escapeHtml } from '../template.ts';
+import { isNotExercised, whyNotExercised } from '../summary/check-counts.ts';
+import { rowsOfRun } from '../summary/run-rows.ts';
+import { titleOfRun } from '../summary/run-title.ts';
 import { evidenceLines, headlineLines } from '../text/evidence-text.ts';
 import { rowLines } from '../text/row-lines.ts';
-import { seededDefects, signed } from '../wording.ts';
+import { describeExpected } from '../wording/expected.ts';
+import { panicLine } from '../wording/panics.ts';
+import { targetName } from '../wording/target-name.ts';
+import { seededDefects, signed } from '../wording/wording.ts';
 
 /**
  * The run as JUnit XML, with one test case per check. A verdict that no check accounts for (the run

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Counters } from '../../checker/counters.ts';
 import { countPerformance } from '../../checker/rows/performance.ts';
-import type { RunCheck } from '../../checker/run-check.ts';
+import type { RunCheck } from '../../checker/rows/run-check.ts';
 import { sampledSeeds } from '../../runner/soak/soak-figures.ts';
 import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
 import { SAMPLE_RESULTS, sampleSoakReport } from '../../testing/samples/sample-soak.ts';

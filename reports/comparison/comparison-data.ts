@@ -1,8 +1,8 @@
+import { busiest, type PageSeries, toPageData } from '../drawing/page-data.ts';
 import type { ResultComparison } from '../model/comparison.ts';
 import type { MemoryReport } from '../model/memory-report.ts';
 import type { VerificationUsage } from '../model/real-cluster.ts';
 import type { RunReport } from '../model/run-report.ts';
-import { busiest, type PageSeries, toPageData } from '../page-data.ts';
 
 export interface ComparisonPageData {
   readonly comparison: ResultComparison;

@@ -2,10 +2,10 @@
 
 import { max, mean, median } from 'simple-statistics';
 import { ifPossible } from '../../base/if-possible.ts';
-import { RUN_CHECKS } from '../../checker/catalogue.ts';
 import type { Counters } from '../../checker/counters.ts';
 import type { Figure } from '../../checker/figures.ts';
-import type { RunCheck } from '../../checker/run-check.ts';
+import { RUN_CHECKS } from '../../checker/rows/catalogue.ts';
+import type { RunCheck } from '../../checker/rows/run-check.ts';
 
 export interface SampledRun {
   readonly seed: string;

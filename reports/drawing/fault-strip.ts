@@ -1,5 +1,5 @@
-import type { Backdrop } from '../page-data.ts';
-import { mergedFaults } from '../text/plan-outcome.ts';
+import { mergedFaults } from '../wording/plan-outcome.ts';
+import type { Backdrop } from './page-data.ts';
 
 /** Above this share of active time, the gaps between faults are too thin to see. */
 const CONSTANT = 0.95;

@@ -1,6 +1,6 @@
 /** How the memory of statements approached the quota over a whole run. */
 import type { MemoryReport } from '../model/memory-report.ts';
-import { PANIC } from '../panics.ts';
+import { PANIC } from '../wording/panics.ts';
 
 /** Points of the curve. Each covers several statements, so the pauses between them do not show. */
 const POINTS = 120;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
-import { toPageData } from '../page-data.ts';
+import { toPageData } from './page-data.ts';
 import { type TimelineSource, toLanes } from './timeline-lanes.ts';
 
 const KILL: FaultRecord = {

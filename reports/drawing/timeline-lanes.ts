@@ -1,13 +1,13 @@
 import { groupBy } from '../../base/group-by.ts';
 import { clockMs, span } from '../../base/virtual-time.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
-import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { FAULT_KINDS, isFaultName } from '../../nemesis/faults/fault-kinds.ts';
 import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
-import type { PageOperation, ShrunkRun } from '../page-data.ts';
-import { describeSides, mergedFaults } from '../text/plan-outcome.ts';
+import { describeSides, mergedFaults } from '../wording/plan-outcome.ts';
 import type { TimeWindow } from './downsample.ts';
 import type { Span } from './lanes.ts';
+import type { PageOperation, ShrunkRun } from './page-data.ts';
 
 /**
  * A span of the timeline. `hint` is the tooltip, and `look` the style: `down` (the node is not

@@ -1,7 +1,7 @@
 /** The part of a violation's identity that points to its cause. */
 
-import { declarationOf } from '../../checker/catalogue.ts';
 import { folderNameOf, sufficientSignatures } from '../../checker/contract/signature.ts';
+import { declarationOf } from '../../checker/rows/catalogue.ts';
 import { isInvariant } from '../../rules/catalogue/index.ts';
 import { isOfTimestamps, namesOrigin } from '../../rules/catalogue/timestamps.ts';
 import { harmsData } from '../../rules/harm.ts';

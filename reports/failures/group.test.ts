@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { folderNameOf } from '../../checker/contract/signature.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
-import { withoutVerdict } from '../../runner/store/signatures/violations.ts';
+import { withoutVerdict } from '../../runner/signatures/violations.ts';
 import { sampleViolation } from '../../testing/samples/sample-violation.ts';
 import { groupFailures } from './group.ts';
 import { KnownFailures } from './novelty.ts';

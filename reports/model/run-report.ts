@@ -1,8 +1,8 @@
 import type { CheckResult } from '../../checker/checker.ts';
-import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
-import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
-import type { TargetKind } from '../../nemesis/targets.ts';
+import type { ContractSummary } from '../../checker/quota/run-contract.ts';
+import type { FaultRecord, PlannedFault } from '../../nemesis/faults/fault.ts';
+import type { TargetKind } from '../../nemesis/faults/targets.ts';
 import type { FindingOrigin } from './finding-origin.ts';
 import type { MemoryReport } from './memory-report.ts';
 import type { RealClusterReport, VerificationUsage } from './real-cluster.ts';

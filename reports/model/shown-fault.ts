@@ -1,4 +1,4 @@
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 
 /** A fault record; of a `bridge`, with the nodes that it separates. */
 export interface ShownFault extends FaultRecord {

@@ -1,4 +1,4 @@
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import type { Harm } from '../../rules/harm.ts';
 
 /** A failed check of a run. Shrinking preserves its rules and its harm. */

@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { FailureGroup } from './failure-group.ts';
 import type { Running } from './run-report.ts';
 

@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FigureUnit } from '../../checker/figures.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { ComparedFigure } from './comparison.ts';
 import type { FailureGroup, HarmSummary } from './failure-group.ts';

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { ComparisonPageData } from '../comparison/comparison-data.ts';
 import { describeComparison, describeFailureHarms } from '../comparison/comparison-words.ts';
 import type { ComparedFailure, ResultComparison, SetupDifference } from '../model/comparison.ts';
-import { asSentence, short } from '../wording.ts';
+import { asSentence, short } from '../wording/wording.ts';
 import { ComparedCharts } from './comparison/compared-charts.tsx';
 import { ComparedFigures } from './comparison/compared-figures.tsx';
 import { Badge } from './parts/badge.tsx';

@@ -1,7 +1,7 @@
 /** The browser side of `wavetank quota`: the verdict, the sweep of each server, and its checks. */
 import type { JSX } from 'preact';
 import type { QuotaReport } from '../model/quota-sweep.ts';
-import { ESTIMATE_NOTICE, verdictLabel } from '../quota-table.ts';
+import { ESTIMATE_NOTICE, verdictLabel } from '../wording/quota-table.ts';
 import { FindingCards } from './findings/finding-cards.tsx';
 import { Banner } from './parts/banner.tsx';
 import { mount } from './parts/mount.tsx';

@@ -5,10 +5,10 @@
  */
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import type { ReproductionPageData, ReproductionPicture } from '../drawing/page-data.ts';
 import type { ColumnResult } from '../model/reproduction.ts';
-import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
-import { costOf, ISSUE_SUMMARY, outcomeOf } from '../reproduction-outcome.ts';
-import { SIMULATED_TIDB } from '../target-wording.ts';
+import { costOf, ISSUE_SUMMARY, outcomeOf } from '../wording/reproduction-outcome.ts';
+import { SIMULATED_TIDB } from '../wording/target-wording.ts';
 import { MemoryCloseUp } from './memory/memory-close-up.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';

@@ -8,7 +8,7 @@ import type { FailureGroup } from '../model/failure-group.ts';
 import type { RunningSeed, SoakPageData } from '../model/soak-page.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { formatRunSize } from '../text/shrink-text.ts';
-import { asSentence, short } from '../wording.ts';
+import { asSentence, short } from '../wording/wording.ts';
 import { Advice } from './parts/advice.tsx';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { unknown, valid } from '../../testing/check-results.ts';
-import { failedLines, nameOfLine } from '../wording.ts';
+import { unknown, valid } from '../../testing/samples/check-results.ts';
+import { failedLines, nameOfLine } from '../wording/wording.ts';
 
 const WRONG = { name: 'a', verdict: 'invalid', cause: 'it is wrong', ops: [], atUs: 7 } as const;
 

@@ -13,9 +13,16 @@ import {
   looksWorse,
 } from '../comparison/comparison-words.ts';
 import type { ComparedFailure, ComparedFigure, ResultComparison } from '../model/comparison.ts';
-import { signed } from '../wording.ts';
+import {
+  fitted,
+  joined,
+  oneLine,
+  painted,
+  shortened,
+  type TextOptions,
+} from '../terminal/terminal.ts';
+import { signed } from '../wording/wording.ts';
 import { rowLines } from './row-lines.ts';
-import { fitted, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
 
 /** The page and `--verbose` have all. */
 const FAILURES_SHOWN = 5;

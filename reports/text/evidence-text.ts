@@ -8,7 +8,7 @@ import type {
   WaitLink,
 } from '../../rules/evidence.ts';
 import type { Headline } from '../model/run-summary.ts';
-import { oneLine, shortened } from './terminal.ts';
+import { oneLine, shortened } from '../terminal/terminal.ts';
 
 export const COMPONENT_NAMES: Readonly<Record<Component, string>> = {
   raft: 'Raft',

@@ -1,7 +1,10 @@
 import { counted } from '../../base/counted.ts';
 import { findingsFolderLine, findingsLines } from '../bug-report/findings-text.ts';
-import { checkCounts, isNotExercised, whyNotExercised } from '../check-counts.ts';
 import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
+import { checkCounts, isNotExercised, whyNotExercised } from '../summary/check-counts.ts';
+import { framed } from '../terminal/framed.ts';
+import { joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
+import { wrap } from '../terminal/wrap.ts';
 import {
   conclusionsOf,
   ESTIMATE_NOTICE,
@@ -10,11 +13,8 @@ import {
   quotaRows,
   summaryOf,
   verdictLabel,
-} from '../quota-table.ts';
-import { failedLines, nameOfLine, signed, VERDICT_SIGN } from '../wording.ts';
-import { framed } from './framed.ts';
-import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
-import { wrap } from './wrap.ts';
+} from '../wording/quota-table.ts';
+import { failedLines, nameOfLine, signed, VERDICT_SIGN } from '../wording/wording.ts';
 
 /** The table of quotas, the conclusions and findings of each target, and the verdict. */
 export function renderQuotaText(report: QuotaReport, options: TextOptions): string {

@@ -2,13 +2,19 @@ import { count } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-summary.ts';
-import { actionCounts, describePanics } from '../panics.ts';
-import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
-import { SIMULATED_TIDB } from '../target-wording.ts';
-import { bytes, describeVerifications, signed } from '../wording.ts';
-import { framed } from './framed.ts';
-import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
-import { TERMINAL_COLUMNS, wrap, wrapCommand } from './wrap.ts';
+import { framed } from '../terminal/framed.ts';
+import { joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
+import { TERMINAL_COLUMNS, wrap, wrapCommand } from '../terminal/wrap.ts';
+import { actionCounts, describePanics } from '../wording/panics.ts';
+import {
+  costOf,
+  formatLineRun,
+  logNotes,
+  logTable,
+  outcomeOf,
+} from '../wording/reproduction-outcome.ts';
+import { SIMULATED_TIDB } from '../wording/target-wording.ts';
+import { bytes, describeVerifications, signed } from '../wording/wording.ts';
 
 /** Table rows for a run that has a result. */
 const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {

@@ -1,30 +1,30 @@
 import { formatCommand } from '../../base/format-command.ts';
 import { clockMs } from '../../base/virtual-time.ts';
-import { withSides } from '../bridges.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
   findingsFolderLine,
   findingsLines,
 } from '../bug-report/findings-text.ts';
-import { acceptLines, WAVETANK_DEFECT } from '../expected.ts';
+import { withSides } from '../drawing/bridges.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
-import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
-import { rowsOfRun } from '../run-rows.ts';
-import { describeAllHarms, leadOfRun, titleOfRun } from '../run-title.ts';
-import { warningsOf } from '../run-warnings.ts';
+import { rowsOfRun } from '../summary/run-rows.ts';
+import { describeAllHarms, leadOfRun, titleOfRun } from '../summary/run-title.ts';
+import { warningsOf } from '../summary/run-warnings.ts';
 import {
   earlyEndOf,
   FROM_REACHED_AGE,
   NO_VIOLATION,
   pendingTrace,
   standingOf,
-} from '../standing.ts';
-import { lengthOfRun } from '../target-wording.ts';
-import { seededDefects, signed, violatedOrNot } from '../wording.ts';
-import { earlierStepOf, faultsAtCause } from './plan-outcome.ts';
+} from '../summary/standing.ts';
+import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
+import { acceptLines, WAVETANK_DEFECT } from '../wording/expected.ts';
+import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../wording/panics.ts';
+import { earlierStepOf, faultsAtCause } from '../wording/plan-outcome.ts';
+import { lengthOfRun } from '../wording/target-wording.ts';
+import { seededDefects, signed, violatedOrNot } from '../wording/wording.ts';
 import { rowLines } from './row-lines.ts';
-import { fitted, joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
 /**
  * The result of a run in about ten lines: the verdict, the worst harm, its cause, the rows, the

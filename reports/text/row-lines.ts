@@ -1,7 +1,7 @@
-import type { ResultRow } from '../../checker/run-check.ts';
-import { signed } from '../wording.ts';
-import { oneLine, type TextOptions } from './terminal.ts';
-import { fill } from './wrap.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
+import { oneLine, type TextOptions } from '../terminal/terminal.ts';
+import { fill } from '../terminal/wrap.ts';
+import { signed } from '../wording/wording.ts';
 
 /** The width of a result, also in a file or a pipe. */
 export const RESULT_COLUMNS = 80;

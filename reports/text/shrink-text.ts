@@ -1,7 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { RunSize, ShrinkReport } from '../model/shrink-report.ts';
-import { bytes } from '../wording.ts';
+import { bytes } from '../wording/wording.ts';
 
 /** `2 planned faults, 3 clients, 8 nodes, 31 operations in 1.4 s`. */
 export function formatRunSize({ faults, clients, nodes, operations, seconds }: RunSize): string {

@@ -1,7 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import type { Sequence, SequenceEvent } from '../model/sequence.ts';
-import { oneLine, shortened } from './terminal.ts';
+import { oneLine, shortened } from '../terminal/terminal.ts';
 
 const SQL_CHARS = 110;
 

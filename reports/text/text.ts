@@ -1,15 +1,16 @@
 import { count } from '../../base/counted.ts';
 import { clockMs } from '../../base/virtual-time.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
-import { countsAsFault } from '../../nemesis/fault-kinds.ts';
-import { checkCounts } from '../check-counts.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
-import { actionCounts } from '../panics.ts';
-import { clusterFacts } from '../real-cluster.ts';
-import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
-import { describeLastNew } from '../search-progress.ts';
-import { lengthOfRun, wordingOf } from '../target-wording.ts';
+import { checkCounts } from '../summary/check-counts.ts';
+import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
+import { actionCounts } from '../wording/panics.ts';
+import { clusterFacts } from '../wording/real-cluster.ts';
+import { describeLeaderWaits, describeTsoOutages } from '../wording/recovery.ts';
+import { describeLastNew } from '../wording/search-progress.ts';
+import { lengthOfRun, wordingOf } from '../wording/target-wording.ts';
 import {
   bytes,
   type CheckLine,
@@ -17,11 +18,10 @@ import {
   nameOfLine,
   VERDICT_SIGN,
   verificationRows,
-} from '../wording.ts';
+} from '../wording/wording.ts';
 import { headlineLines } from './evidence-text.ts';
 import { resultLines } from './result-text.ts';
 import { statementLines } from './statements-text.ts';
-import { fitted, joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
 /**
  * Renders a run for a terminal: its {@link resultLines}, and with `verbose` before them its

@@ -1,12 +1,12 @@
 import { count } from '../../base/counted.ts';
 import { countPerformance, PERFORMANCE } from '../../checker/rows/performance.ts';
-import { countsAsFault } from '../../nemesis/fault-kinds.ts';
+import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { ComparedResult } from '../../reports/comparison/compare.ts';
 import { figuresOf } from '../../reports/comparison/sampled-run.ts';
 import { failuresOfRun } from '../../reports/failures/of-run.ts';
 import { harmsOf } from '../../reports/failures/rank.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { targetName } from '../../reports/target-name.ts';
+import { targetName } from '../../reports/wording/target-name.ts';
 import { composeMeasurements } from '../report/compose-measurements.ts';
 import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from './setup.ts';
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ComparisonPageData } from '../../reports/comparison/comparison-data.ts';
-import { renderComparisonHtml } from '../../reports/comparison/comparison-html.ts';
-import { linkTo } from '../../reports/link.ts';
+import { renderComparisonHtml } from '../../reports/html/comparison-html.ts';
+import { linkTo } from '../../reports/html/link.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
 import { FILES } from '../store/run-folder.ts';
 

@@ -1,6 +1,6 @@
 /** The set-up of a result, as a comparison lists it. */
 import { createHash } from 'node:crypto';
-import type { Template } from '../../nemesis/fault.ts';
+import type { Template } from '../../nemesis/faults/fault.ts';
 import type { SetupEntry } from '../../reports/comparison/compare.ts';
 import type { ReportedSetting, Versions } from '../../reports/model/run-report.ts';
 import { CASE_SETTINGS } from '../settings/options.ts';

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import { optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
-import { expectedIn } from '../../reports/expected.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
+import { expectedIn } from '../../reports/wording/expected.ts';
 import { followAdvice } from '../../testing/accepted-entries.ts';
-import { QUICK_DEFECTS } from '../../testing/defect-evidence.ts';
+import { QUICK_DEFECTS } from '../../testing/defects/defect-evidence.ts';
 import { EXIT } from '../store/exit-code.ts';
 
 /** `npm run test:evidence` runs every recipe in full. */

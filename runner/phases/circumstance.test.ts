@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import { fault } from '../../testing/fault-record.ts';
+import { fault } from '../../testing/faults/fault-record.ts';
 import { withCircumstance } from './circumstance.ts';
 
 describe('a sentence about a node', () => {

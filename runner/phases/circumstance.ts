@@ -1,5 +1,5 @@
-import type { FaultRecord } from '../../nemesis/fault.ts';
-import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/faults/fault-kinds.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { isNode, type Message } from '../../rules/message.ts';
 

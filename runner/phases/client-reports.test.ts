@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { withKnownResponses } from '../../checker/contract/known-defects.ts';
 import type { PossibleResponses } from '../../checker/statements/record.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import { ScriptedDatabase, type ScriptedResponse } from '../../testing/scripted-database.ts';
+import { ScriptedDatabase, type ScriptedResponse } from '../../testing/runs/scripted-database.ts';
 import { ClientReports } from './client-reports.ts';
 import { acceptExpected } from './expected-violations.ts';
 

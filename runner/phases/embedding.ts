@@ -5,7 +5,10 @@ import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 
-/** A case with processes of its own inside the simulation: an application (`app/`). */
+/**
+ * A case with processes of its own inside the simulation: an application
+ * (`extensions/applications/`).
+ */
 export interface EmbeddedCase extends Case {
   /** Called once, before `setup`. */
   embed(

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { type CheckCollector, defineCheck, runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { symptom } from '../../checker/evidence-parts.ts';
-import { WorkloadChecker } from '../../checker/workload-checker.ts';
-import { entryOf, isEntry } from '../store/signatures/entry.ts';
-import { identify } from '../store/signatures/signature.ts';
+import { WorkloadChecker } from '../../checker/workload/workload-checker.ts';
+import { entryOf, isEntry } from '../signatures/entry.ts';
+import { identify } from '../signatures/signature.ts';
 import { acceptExpected, markCutShort } from './expected-violations.ts';
 
 function errors(

@@ -4,7 +4,6 @@
  * general signatures too, which `checker/contract/finding-groups.ts` matches.
  */
 import { cached } from '../../base/cached.ts';
-import { harmOf } from '../../checker/catalogue.ts';
 import { CHECKER_FAILED } from '../../checker/check.ts';
 import {
   type CheckResult,
@@ -12,11 +11,12 @@ import {
   type RenderedViolation,
   violationsOf,
 } from '../../checker/checker.ts';
+import { harmOf } from '../../checker/rows/catalogue.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import { keyOf } from '../../rules/identity.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
-import { entryOf, isListed } from '../store/signatures/entry.ts';
-import { identify } from '../store/signatures/signature.ts';
+import { entryOf, isListed } from '../signatures/entry.ts';
+import { identify } from '../signatures/signature.ts';
 
 export function acceptExpected(check: CheckResult, list: readonly string[] = []): CheckResult {
   const expected: ExpectedViolation[] = [];

@@ -3,21 +3,21 @@ import type { Case } from '../../cases/shared/case.ts';
 import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
 import type { TargetContext } from '../../cases/shared/target-context.ts';
-import type { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Invocation, Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { ContractSummary } from '../../checker/quota/run-contract.ts';
 import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
-import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
+import type { CatalogueChecks } from '../../checker/rows/catalogue-checks.ts';
+import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
-import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
+import type { FaultPlan, FaultSource } from '../../nemesis/plan/plan.ts';
 import type {
   RealClusterReport,
   ServersSummary,
@@ -41,7 +41,9 @@ import type { Tally } from './series.ts';
 import type { TargetPhases } from './target-phases.ts';
 import type { World } from './world.ts';
 
-/** A run, as `simulation/assemble.ts` or `servers/assemble-target.ts` has built it. */
+/**
+ * A run, as `simulation/assemble.ts` or `extensions/servers/run/assemble-target.ts` has built it.
+ */
 export interface PhasesInput {
   readonly cluster: World;
   readonly target: TargetPhases;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
 import { Waits } from '../../checker/recovery/waits.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { describeOutages, explainOutages } from './outages.ts';
 
 const KILL: FaultRecord = {

@@ -2,7 +2,7 @@ import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { stopsServer } from '../../checker/causes/fault-table.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { Outage } from '../../reports/model/run-report.ts';
 
 /** An observed outage, before it is attributed to a fault and to client wait times. */

@@ -1,8 +1,8 @@
-import { failureText, ignoreFailure } from '../../cases/shared/client/responses.ts';
 import { NO_QUOTA, setQuota } from '../../cases/shared/pressure/session-quota.ts';
+import { failureText, ignoreFailure } from '../../cases/shared/responses.ts';
 import type { QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import type { World } from './world.ts';
 
 export const PROBE_TABLE = 'wavetank_progress';

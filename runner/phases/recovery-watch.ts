@@ -1,8 +1,8 @@
 import type { CaseContext, LoadListener } from '../../cases/shared/case.ts';
 import { Deadline } from '../../cases/shared/client/deadline.ts';
-import { symptomsOfError } from '../../checker/causes/symptoms.ts';
 import { notExercised, runCheck, withFailure } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import { symptomsOfError } from '../../checker/errors/symptoms.ts';
 import { RECOVERY_CHECK } from '../../checker/recovery/index.ts';
 import { isUnserved, type LoadSample } from '../../checker/recovery/load-sample.ts';
 import {

@@ -1,10 +1,8 @@
-import { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { violationsOf } from '../../checker/checker.ts';
 import { withKnownResponses } from '../../checker/contract/known-defects.ts';
-import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { asIndeterminate, type HistoryCut, OpenInvocations } from '../../checker/invocations.ts';
@@ -14,14 +12,16 @@ import {
   countByOutcome,
   type QuotaBreach,
 } from '../../checker/quota/breaches.ts';
+import { type ContractSummary, RunContract } from '../../checker/quota/run-contract.ts';
+import { CatalogueChecks } from '../../checker/rows/catalogue-checks.ts';
 import { HEALED_CHECK } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
-import { entryOf, isListed } from '../store/signatures/entry.ts';
-import { identify } from '../store/signatures/signature.ts';
+import { entryOf, isListed } from '../signatures/entry.ts';
+import { identify } from '../signatures/signature.ts';
 import { acceptExpected, hasExpected, markCutShort, withExpected } from './expected-violations.ts';
 import type { PhasesInput, PhasesResult } from './input-and-result.ts';
 import type { RecoveryWatch } from './recovery-watch.ts';

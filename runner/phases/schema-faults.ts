@@ -5,8 +5,8 @@ import {
   SCRATCH_TABLES,
   SchemaChanger,
 } from '../../cases/shared/schema-changes/index.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
+import type { SCHEMA_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
 import { type ArmedFault, type NotNow, stringParameter } from '../../nemesis/inject/handler.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import { needsSchemaClient, onServers } from '../../nemesis/schema-changes.ts';

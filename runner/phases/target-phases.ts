@@ -1,7 +1,7 @@
 import type { Case, CaseContext } from '../../cases/shared/case.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
 import type { Observer, PhasesInput, PhasesResult } from './input-and-result.ts';
 import type { RunChecker } from './run-checker.ts';

@@ -1,7 +1,7 @@
 import type { MachineLoad } from '../../checker/recovery/other-causes.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
+import type { Target } from '../../nemesis/faults/targets.ts';
 import type { FaultHost } from '../../nemesis/inject/index.ts';
-import type { Target } from '../../nemesis/targets.ts';
 
 /**
  * The system under test: it provides sessions for the case, targets for faults, and a clock. This

@@ -1,6 +1,6 @@
 import { type CheckResult, compose } from '../../checker/checker.ts';
 import { failuresOfRun } from '../../reports/failures/of-run.ts';
-import { violationsOfRun } from '../store/signatures/violations.ts';
+import { violationsOfRun } from '../signatures/violations.ts';
 
 /**
  * The checks that may decide the verdict of a run. The page, the evidence and the recorded replay

@@ -1,4 +1,4 @@
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { Sequence, SequenceEvent, SequenceLane } from '../../reports/model/sequence.ts';
 import { arrangeSequence } from './arrange-sequence.ts';
 

@@ -1,5 +1,5 @@
 import { NEW_INDEX_READ } from '../../cases/shared/styles/index.ts';
-import { DDL_OWNER } from '../../nemesis/targets.ts';
+import { DDL_OWNER } from '../../nemesis/faults/targets.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';

@@ -1,4 +1,4 @@
-import { skippedCases } from '../../reports/rule-counts.ts';
+import { skippedCases } from '../../reports/summary/rule-counts.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunTarget } from '../settings/target.ts';
 

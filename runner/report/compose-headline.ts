@@ -1,5 +1,5 @@
-import { textOfRule } from '../../checker/catalogue.ts';
 import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
+import { textOfRule } from '../../checker/rows/catalogue.ts';
 import type { Headline } from '../../reports/model/run-summary.ts';
 import { isInvariant } from '../../rules/catalogue/index.ts';
 import { render } from '../../rules/render.ts';

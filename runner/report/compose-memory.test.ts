@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CaseName } from '../../cases/index.ts';
-import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { drain } from '../run/drain.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';

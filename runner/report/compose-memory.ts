@@ -3,7 +3,7 @@ import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F, type ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
 import { withoutHash } from '../../checker/ledger/query-result.ts';
-import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-record.ts';
+import { type MemoryUsage, SERVER_KILL } from '../../cluster/checks/memory/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
 import type {

@@ -1,9 +1,9 @@
 import { cancelsWithoutPanic } from '../../base/releases.ts';
-import { isSubjectOf } from '../../checker/row-subject.ts';
 import { MONEY } from '../../checker/rows/money.ts';
-import { describeCoverage } from '../../reports/coverage.ts';
+import { isSubjectOf } from '../../checker/rows/row-subject.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
+import { describeCoverage } from '../../reports/summary/coverage.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { describeOutages } from '../phases/outages.ts';
 import { targetOf } from '../settings/target.ts';

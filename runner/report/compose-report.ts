@@ -5,7 +5,6 @@ import { type CheckResult, compose, decidingCheck } from '../../checker/checker.
 import { briefFinding } from '../../checker/contract/finding.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
-import { isNotExercised } from '../../reports/check-counts.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type {
@@ -15,18 +14,19 @@ import type {
   ViolationWindow,
 } from '../../reports/model/run-report.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
-import { asSentence } from '../../reports/wording.ts';
+import { isNotExercised } from '../../reports/summary/check-counts.ts';
+import { asSentence } from '../../reports/wording/wording.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
+import { violationsOfRun } from '../signatures/violations.ts';
 import { isWavetankDefect } from '../simulation/own-defects.ts';
 import { acceptableOf } from '../store/acceptable.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import { coverageOf } from '../store/json-fields.ts';
-import { violationsOfRun } from '../store/signatures/violations.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';

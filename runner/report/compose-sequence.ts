@@ -8,9 +8,9 @@ import type {
   SequenceLane,
   SequenceNote,
 } from '../../reports/model/sequence.ts';
-import { operationWords } from '../../reports/text/operation-words.ts';
-import { shortened } from '../../reports/text/terminal.ts';
-import { bytes } from '../../reports/wording.ts';
+import { shortened } from '../../reports/terminal/terminal.ts';
+import { operationWords } from '../../reports/wording/operation-words.ts';
+import { bytes } from '../../reports/wording/wording.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { arrangeSequence, lanesOfEvent } from './arrange-sequence.ts';
 import { CLUSTER_LANE, DATABASE_LANE, faultNotes, PD_LANE } from './fault-notes.ts';

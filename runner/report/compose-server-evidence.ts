@@ -1,8 +1,8 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
-import { sqlLine } from '../../reports/server-evidence.ts';
-import { shortened } from '../../reports/text/terminal.ts';
+import { shortened } from '../../reports/terminal/terminal.ts';
+import { sqlLine } from '../../reports/wording/server-evidence.ts';
 import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { DATABASE_LANE } from './fault-notes.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import { contributionRows, NOT_TRIED } from './contribution-row.ts';
 
 test('the faults for which the budget of a shrink did not suffice share one row', () => {

@@ -1,6 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
-import { THERE } from '../../nemesis/trigger-events.ts';
+import { THERE } from '../../nemesis/faults/trigger-events.ts';
 import type {
   Contribution,
   ContributionRow,

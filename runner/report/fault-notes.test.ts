@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
-import { fault } from '../../testing/fault-record.ts';
+import { fault } from '../../testing/faults/fault-record.ts';
 import { faultNotes } from './fault-notes.ts';
 
 const EVIDENCE: Evidence = {

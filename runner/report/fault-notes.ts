@@ -1,8 +1,8 @@
 /** Decides which faults have touched the events of a diagram, and on which lane they acted. */
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
-import { faultInWords } from '../../reports/fault-words.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { SequenceEvent, SequenceNote } from '../../reports/model/sequence.ts';
+import { faultInWords } from '../../reports/wording/fault-words.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { mayFollowClock } from '../phases/circumstance.ts';
 import { lanesOfEvent } from './arrange-sequence.ts';

@@ -2,9 +2,13 @@ import { expect, test } from 'vitest';
 import { type MutantRecipe, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { DEFECT_EVIDENCE, QUICK_DEFECTS, WITHOUT_CAUSE } from '../../testing/defect-evidence.ts';
-import { reportInMemory, retracedInMemory } from '../../testing/failure-in-memory.ts';
-import { checkScript } from '../../testing/ledger-notation.ts';
+import {
+  DEFECT_EVIDENCE,
+  QUICK_DEFECTS,
+  WITHOUT_CAUSE,
+} from '../../testing/defects/defect-evidence.ts';
+import { reportInMemory, retracedInMemory } from '../../testing/runs/failure-in-memory.ts';
+import { checkScript } from '../../testing/samples/ledger-notation.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { composeHeadline } from './compose-headline.ts';
 

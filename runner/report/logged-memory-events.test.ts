@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { PANIC } from '../../reports/panics.ts';
+import { PANIC } from '../../reports/wording/panics.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { windowOf } from '../store/log-files.ts';

@@ -3,10 +3,10 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { MemoryLineKind } from '../../reports/model/reproduction.ts';
 import type { SequenceEvent, SequenceNote } from '../../reports/model/sequence.ts';
-import { PANIC } from '../../reports/panics.ts';
-import { bytes } from '../../reports/wording.ts';
+import { PANIC } from '../../reports/wording/panics.ts';
+import { bytes } from '../../reports/wording/wording.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
-import { CONNECTION_FIELDS, LogEntry } from '../servers/logs/log-entry.ts';
+import { CONNECTION_FIELDS, LogEntry } from '../logs/log-entry.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { kindOf } from './memory-line-kinds.ts';
 

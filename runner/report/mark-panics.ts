@@ -1,5 +1,5 @@
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { PANIC, panickedStatement } from '../../reports/panics.ts';
+import { PANIC, panickedStatement } from '../../reports/wording/panics.ts';
 
 /**
  * TiDB's action is called `cancel` whether it ends in a typed error or in a session panic. This

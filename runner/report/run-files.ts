@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunFiles } from '../../reports/page-data.ts';
+import type { RunFiles } from '../../reports/drawing/page-data.ts';
 import { FILES } from '../store/run-folder.ts';
 
 const INDEX = 'index.html';

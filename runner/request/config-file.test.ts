@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { wavetankIn } from '../../testing/command-line.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 
 /** A folder whose files each ask for the seed of their position. */
 function folderWith(...names: readonly string[]): string {

@@ -116,6 +116,6 @@ export function folderAt(flag: string, path: string): string {
 /** The nodes that a plan can aim at, where a file says which servers there are. */
 async function withTopology(options: RunOptions): Promise<RunOptions> {
   if (targetOf(options).faults !== 'external') return options;
-  const { realTarget, withNodesOf } = await import('../servers/real-target.ts');
+  const { realTarget, withNodesOf } = await import('../../extensions/servers/real-target.ts');
   return withNodesOf(realTarget(options), options);
 }

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { targetName } from '../../reports/target-name.ts';
-import { lengthOfRun } from '../../reports/target-wording.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { targetName } from '../../reports/wording/target-name.ts';
+import { lengthOfRun } from '../../reports/wording/target-wording.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { checkPartialRun } from './check-partial-run.ts';
 

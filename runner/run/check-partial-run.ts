@@ -1,13 +1,13 @@
-import { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import { runCheck } from '../../checker/check.ts';
 import { type CheckResult, compose } from '../../checker/checker.ts';
-import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
-import { RunContract } from '../../checker/contract/run-contract.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
+import { comparisonIn, failureIn } from '../../checker/quota/from-history.ts';
+import { RunContract } from '../../checker/quota/run-contract.ts';
+import { CatalogueChecks } from '../../checker/rows/catalogue-checks.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { caseFor } from '../phases/case-for.ts';
 import { acceptExpected } from '../phases/expected-violations.ts';

@@ -38,7 +38,9 @@ export const explainByReplay: ExplainFailure = async (report, options, request) 
 export const explainByScripts: ExplainFailure = async (report, options, request) => {
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { shrinkNewFindings } = await import('../servers/repeat/shrink-new-findings.ts');
+  const { shrinkNewFindings } = await import(
+    '../../extensions/servers/findings/shrink-new-findings.ts'
+  );
   const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
   return withFindings(report, await shrinkNewFindings(report.contract.findings, options, control));
 };

@@ -4,10 +4,10 @@ import { failuresOfRun } from '../../reports/failures/of-run.ts';
 import { worstFirst } from '../../reports/failures/rank.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { oneLine } from '../../reports/terminal/terminal.ts';
 import { isRuleId, isSubRule, mainRuleOf } from '../../rules/catalogue/index.ts';
 import type { Violation } from '../../rules/violation.ts';
-import { REPLAY, violationsOfRun } from '../store/signatures/violations.ts';
+import { REPLAY, violationsOfRun } from '../signatures/violations.ts';
 
 /**
  * The headline of an invalid run; undefined for any other run. What only its recorded replay has

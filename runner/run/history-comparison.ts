@@ -1,5 +1,5 @@
 import type { Op } from '../../checker/history.ts';
-import { oneLine, shortened } from '../../reports/text/terminal.ts';
+import { oneLine, shortened } from '../../reports/terminal/terminal.ts';
 import { readHistory } from '../store/history-files.ts';
 
 /** Operations that are compared at a time, so that neither history is held in memory. */

@@ -8,11 +8,11 @@ import {
   type Deployment,
   problemOfCase,
 } from '../../cases/shared/case-definition.ts';
-import { messageOf } from '../../checker/error-message.ts';
+import { messageOf } from '../../checker/errors/error-message.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
-import { planProblems } from '../../nemesis/plan-problems.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
+import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { isCodeFile, labelOf } from '../settings/case-name.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
@@ -56,7 +56,7 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
 /** Adds the topology of a Kubernetes cluster, which only its API server knows. */
 async function withNodes(options: RunOptions): Promise<RunOptions> {
   if (options.topology !== undefined || targetOf(options).topology !== 'api') return options;
-  const { realTarget } = await import('../servers/real-target.ts');
+  const { realTarget } = await import('../../extensions/servers/real-target.ts');
   const topology = await realTarget(options).discoverNodes?.();
   return { ...options, ...(topology && { topology }) };
 }

@@ -1,10 +1,10 @@
 import { compose } from '../../checker/checker.ts';
+import type { RealInput } from '../../extensions/servers/index.ts';
+import type { ClusterKeeper } from '../../extensions/servers/start/processes/cluster-keeper.ts';
 import type { ServersSummary } from '../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
-import type { RealInput } from '../servers/index.ts';
-import type { ClusterKeeper } from '../servers/start/processes/cluster-keeper.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
@@ -46,7 +46,7 @@ export async function openRun(
       const input = assemble(options, observer, drain, kind);
       return { input, options, execute: () => execute(input, folder), explain: explainByReplay };
     }
-    const { assembleTarget } = await import('../servers/index.ts');
+    const { assembleTarget } = await import('../../extensions/servers/index.ts');
     const open = (): Promise<RealInput> =>
       assembleTarget(options, observer, kind, { isUnattended, out, keeper });
     const input = await open().catch(async (error: unknown) => {

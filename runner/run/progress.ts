@@ -1,11 +1,11 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
-import { harmOf } from '../../checker/catalogue.ts';
-import { isSubjectOf } from '../../checker/row-subject.ts';
+import { harmOf } from '../../checker/rows/catalogue.ts';
 import { MONEY } from '../../checker/rows/money.ts';
-import { printable } from '../../reports/text/printable.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
-import { wrap } from '../../reports/text/wrap.ts';
+import { isSubjectOf } from '../../checker/rows/row-subject.ts';
+import { printable } from '../../reports/terminal/printable.ts';
+import { oneLine } from '../../reports/terminal/terminal.ts';
+import { wrap } from '../../reports/terminal/wrap.ts';
 import type { RunState } from '../phases/input-and-result.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 

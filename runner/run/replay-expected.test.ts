@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { wavetankIn } from '../../testing/command-line.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 
 /** Release 0.8.0 saved it as valid, although `tso.window` had ended it during its setup. */
 const STORED = fileURLToPath(new URL('testdata/cut-short-by-0.8.0', import.meta.url));

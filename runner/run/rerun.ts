@@ -1,6 +1,6 @@
 import { type CheckResult, compose, type VerdictKind } from '../../checker/checker.ts';
 import type { EarlyEndReason, RunSummary } from '../../reports/model/run-summary.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { oneLine } from '../../reports/terminal/terminal.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';

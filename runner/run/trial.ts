@@ -1,7 +1,7 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
-import { actingTimes } from '../../reports/text/plan-outcome.ts';
+import { actingTimes } from '../../reports/wording/plan-outcome.ts';
 import { type Observer, type PhasesInput, UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';

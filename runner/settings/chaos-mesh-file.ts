@@ -1,6 +1,6 @@
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { FaultName } from '../../nemesis/fault-kinds.ts';
+import type { FaultName } from '../../nemesis/faults/fault-kinds.ts';
 
 const API_VERSION = /\bapiVersion"?\s*:\s*["']?chaos-mesh\.org\//;
 const KIND_OR_ACTION = /\b(?:action|kind|type|templateType)"?\s*:\s*["']?([\w-]+)/g;

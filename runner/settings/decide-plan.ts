@@ -3,7 +3,7 @@ import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { periodicKills } from '../../nemesis/application.ts';
-import type { Template } from '../../nemesis/fault.ts';
+import type { Template } from '../../nemesis/faults/fault.ts';
 import { hittingWork } from '../../nemesis/in-flight.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { mixWithout } from '../../nemesis/mix.ts';
@@ -16,8 +16,8 @@ import {
   PlanGenerator,
   type PlanRequest,
   PlanTooLarge,
-} from '../../nemesis/plan.ts';
-import { expand, Repeater } from '../../nemesis/templates.ts';
+} from '../../nemesis/plan/plan.ts';
+import { expand, Repeater } from '../../nemesis/plan/templates.ts';
 import { aimsAtWork } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';

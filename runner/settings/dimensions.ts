@@ -4,8 +4,8 @@ import { firstReleaseWith, hasFeature, type ReleaseFeature } from '../../base/re
 import { UsageError } from '../../base/usage-error.ts';
 import { CASES, kindNamed } from '../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../cases/shared/styles/index.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import { needsSchemaClient, SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import { type Scalar, SWITCH } from './scalar.ts';
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { reportInMemory } from '../../testing/failure-in-memory.ts';
-import { SIMULATION } from '../simulation/target.ts';
+import { reportInMemory } from '../../testing/runs/failure-in-memory.ts';
 import { decidePlan } from './decide-plan.ts';
 import { resolveOptions } from './options.ts';
 import { replayCommand } from './replay-command.ts';
 import type { Settings } from './settings.ts';
+import { SIMULATION } from './simulated-target.ts';
 
 const ledger = (settings: Settings) => resolveOptions('ledger', settings, () => '1');
 

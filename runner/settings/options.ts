@@ -17,9 +17,14 @@ import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
+import {
+  ANY_SIZE,
+  instanceNames,
+  type Topology,
+  topologyOf,
+} from '../../nemesis/faults/targets.ts';
 import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
-import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
-import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
+import type { FaultPlan, NemesisMode } from '../../nemesis/plan/plan.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
 import { changesSchema } from './dimensions.ts';

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
+import { topologyOf } from '../../nemesis/faults/targets.ts';
 import { NEMESES, nemesisOf } from '../../nemesis/index.ts';
-import { makePlan } from '../../nemesis/plan.ts';
-import { topologyOf } from '../../nemesis/targets.ts';
+import { makePlan } from '../../nemesis/plan/plan.ts';
 import { readPlan } from './plan-file.ts';
 import { writePlan } from './write-yaml.ts';
 

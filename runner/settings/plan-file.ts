@@ -3,12 +3,17 @@ import { formatCommand } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { AwaitedEvent, PlannedFault, Template, UncheckedFault } from '../../nemesis/fault.ts';
-import { isFaultName, WORKS } from '../../nemesis/fault-kinds.ts';
-import { type FaultPlan, inOrder, MAX_FAULTS } from '../../nemesis/plan.ts';
-import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
-import { ANY_SIZE, type Topology } from '../../nemesis/targets.ts';
-import { expand, hasRandomNodes, timesOf } from '../../nemesis/templates.ts';
+import type {
+  AwaitedEvent,
+  PlannedFault,
+  Template,
+  UncheckedFault,
+} from '../../nemesis/faults/fault.ts';
+import { isFaultName, WORKS } from '../../nemesis/faults/fault-kinds.ts';
+import { ANY_SIZE, type Topology } from '../../nemesis/faults/targets.ts';
+import { type FaultPlan, inOrder, MAX_FAULTS } from '../../nemesis/plan/plan.ts';
+import { type PlanProblem, planProblems } from '../../nemesis/plan/plan-problems.ts';
+import { expand, hasRandomNodes, timesOf } from '../../nemesis/plan/templates.ts';
 import { refuseChaosMesh } from './chaos-mesh-file.ts';
 import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { DURATION_EXPECTED, parseDuration } from './duration.ts';

@@ -6,7 +6,7 @@ import { formatByteSize, formatSize } from '../../base/size.ts';
 import { clock, clockMs, formatDuration, span } from '../../base/virtual-time.ts';
 import { duration } from '../../cluster/checks/message-parts.ts';
 import { formatBytes } from '../../cluster/tidb/language.ts';
-import { bytes, roundedBytes } from '../../reports/wording.ts';
+import { bytes, roundedBytes } from '../../reports/wording/wording.ts';
 import { parseFlag } from '../request/parse-flags.ts';
 import { BYTES, durationOf } from './scalar.ts';
 

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { parseConfig } from './config.ts';
 
 test.each(['run', 'soak'])('%s refuses a defect that would never begin', async (command) => {

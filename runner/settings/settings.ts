@@ -5,9 +5,9 @@ import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
 import { TXN_MODES } from '../../cases/shared/txn-mode.ts';
 import { TABLE_FEATURES } from '../../cases/shared/workload-table.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
-import { NEMESIS_MODES } from '../../nemesis/plan.ts';
+import { NEMESIS_MODES } from '../../nemesis/plan/plan.ts';
 import { FINDING_KINDS } from '../../rules/identity.ts';
-import { isEntry } from '../store/signatures/entry.ts';
+import { isEntry } from '../signatures/entry.ts';
 import { ownAddress } from './address.ts';
 import { SWITCH_SETTING } from './dimensions.ts';
 import {

@@ -1,6 +1,7 @@
 /**
- * What a run is aimed at. `runner/simulation/target.ts` and `runner/servers/target.ts` each supply
- * one `RunTarget`, and only `targetOf` chooses between them.
+ * What a run is aimed at. `runner/settings/simulated-target.ts` and
+ * `runner/settings/servers-target.ts` each supply one `RunTarget`, and only `targetOf` chooses
+ * between them.
  *
  * A field is a fact that every target has to state. Where a step exists only with a trace, or only
  * on the wall clock, its code asks `isSimulated` instead.
@@ -13,14 +14,14 @@ import type { AvoidedDefect, TargetContext } from '../../cases/shared/target-con
 import type { ErrorGuarantees } from '../../checker/causes/fault-periods.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
-import type { FaultPlan, PlanRequest } from '../../nemesis/plan.ts';
-import { nodesOfKind, type Topology } from '../../nemesis/targets.ts';
-import { FILE_PREFIX, LOCAL, serversNamed } from '../servers/target.ts';
-import { SIMULATION } from '../simulation/target.ts';
+import { nodesOfKind, type Topology } from '../../nemesis/faults/targets.ts';
+import type { FaultPlan, PlanRequest } from '../../nemesis/plan/plan.ts';
 import type { Address, ClusterAddress } from './address.ts';
 import type { TidbSwitch } from './dimensions.ts';
+import { FILE_PREFIX, LOCAL, serversNamed } from './servers-target.ts';
 import { NODE_COUNTS, type TARGET_SETTINGS } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings } from './settings.ts';
+import { SIMULATION } from './simulated-target.ts';
 
 export interface RunTarget {
   /** As on the command line. */

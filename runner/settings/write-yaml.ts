@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
-import type { AwaitedEvent, Template } from '../../nemesis/fault.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { AwaitedEvent, Template } from '../../nemesis/faults/fault.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import { formatDuration } from './duration.ts';
 import type { RunOptions } from './options.ts';
 import { changedSettings } from './replay-command.ts';

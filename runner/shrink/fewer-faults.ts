@@ -1,7 +1,7 @@
 /** The reductions that remove faults: first many at once, and last single ones. */
 import { groupBy } from '../../base/group-by.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import {
   type FailingRun,
   type FirstFailing,

@@ -3,7 +3,7 @@
  * same way. `timeline.ts` then re-randomizes the run from different points in time, to find when
  * the failure became inevitable.
  */
-import { planProblems } from '../../nemesis/plan-problems.ts';
+import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { hasStoresForReplicas, topologyFor } from '../settings/options.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { aroundViolation } from './around-violation.ts';

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import type { FailingRun, PlannedOptions, Reduction } from './failing-run.ts';
 import { endedAfter, withoutInterval } from './timeline.ts';
 

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { AwaitedEvent, PlannedFault } from '../../nemesis/fault.ts';
-import { endedAt, inOrder } from '../../nemesis/plan.ts';
+import type { AwaitedEvent, PlannedFault } from '../../nemesis/faults/fault.ts';
+import { endedAt, inOrder } from '../../nemesis/plan/plan.ts';
 import { defectFrom, parseDefect } from '../settings/seeded-defects.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
 

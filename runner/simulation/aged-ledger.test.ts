@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
 import type { ReadValue, RecentValue } from '../../checker/ledger/ledger-ops.ts';
 import { type CaseKeys, TimestampChecker } from '../../checker/timestamps/of-run.ts';
-import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
+import { type RunInMemory, runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { caseFor } from '../phases/case-for.ts';
 import { describeLoaded, onIssueVersion } from '../report/compose-ledger.ts';
 import { drain } from '../run/drain.ts';

@@ -7,7 +7,7 @@ import { createCluster } from '../../cluster/cluster.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
-import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
+import { SIMULATED_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
 import { ClientReports } from '../phases/client-reports.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { drain } from '../run/drain.ts';
 import { IMPORTED_ROWS } from './import-ledger.ts';
 

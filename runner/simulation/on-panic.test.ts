@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
+import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { drain } from '../run/drain.ts';
 import type { Settings } from '../settings/settings.ts';
 

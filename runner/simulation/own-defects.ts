@@ -8,8 +8,8 @@ import { UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
-import { entryOf, isListed } from '../store/signatures/entry.ts';
-import { identify } from '../store/signatures/signature.ts';
+import { entryOf, isListed } from '../signatures/entry.ts';
+import { identify } from '../signatures/signature.ts';
 
 /** The signatures of the defects of TiDB that a simulated version has too. */
 function modelledDefects(profile: string): string[] {

@@ -3,13 +3,13 @@ import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
 import { failureIn, runCheck, runChecks, withFailure } from '../../checker/check.ts';
 import { type CheckResult, violationsOf, worst } from '../../checker/checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
-import { comparisonIn } from '../../checker/contract/from-history.ts';
-import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import { HealingJudge } from '../../checker/healing/judge.ts';
 import type { Op } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import { comparisonIn } from '../../checker/quota/from-history.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
+import { type ContractSummary, RunContract } from '../../checker/quota/run-contract.ts';
 import { COMPLETE_CHECK, INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import {

@@ -1,20 +1,20 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { ignoreFailure } from '../../cases/shared/client/responses.ts';
 import {
   isListed,
   type MeasuredStatement,
   type ObservedConnection,
   type StatementFigures,
 } from '../../cases/shared/pressure/connection.ts';
+import { ignoreFailure } from '../../cases/shared/responses.ts';
 import {
   RecordedSession,
   type RecordedSource,
 } from '../../cases/shared/statements/recorded-session.ts';
 import type { Excuse } from '../../checker/causes/fault-periods.ts';
-import type { Symptom } from '../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../checker/contract/execution.ts';
 import { MAX_IDLE_SECONDS } from '../../checker/contract/judge.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
+import type { Symptom } from '../../checker/errors/symptoms.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
 import type { AllocationProbe, ForcedEvent } from '../../cluster/tidb/index.ts';

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { VERIFY } from '../../cases/ledger/ledger-sql.ts';
-import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
+import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { VerificationUsage } from '../../reports/model/real-cluster.ts';
 import type { TargetPhases } from '../phases/target-phases.ts';

@@ -3,12 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import { type CheckResult, compose } from '../../checker/checker.ts';
 import { UNATTRIBUTED } from '../../checker/contract/execution.ts';
-import { RunContract } from '../../checker/contract/run-contract.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
+import { RunContract } from '../../checker/quota/run-contract.ts';
 import { issueText } from '../../reports/bug-report/issue-text.ts';
 import { acceptExpected } from '../phases/expected-violations.ts';
+import { violationsOfRun } from '../signatures/violations.ts';
 import { signaturesOf } from '../store/json-fields.ts';
-import { violationsOfRun } from '../store/signatures/violations.ts';
 
 const sql = 'DELETE FROM wavetank_shared WHERE id = 2';
 

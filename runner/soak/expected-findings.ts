@@ -2,14 +2,14 @@
 
 import { counted } from '../../base/counted.ts';
 import { countNames } from '../../checker/counters.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
 } from '../../reports/bug-report/findings-text.ts';
-import { expectedIn } from '../../reports/expected.ts';
 import type { FailureAdvice, RunSummary } from '../../reports/model/run-summary.ts';
-import { rowWith } from '../../reports/result-rows.ts';
+import { rowWith } from '../../reports/summary/result-rows.ts';
+import { expectedIn } from '../../reports/wording/expected.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 

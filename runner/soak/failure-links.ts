@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { linkTo } from '../../reports/link.ts';
+import { linkTo } from '../../reports/html/link.ts';
 import { FILES, runsIn } from '../store/run-folder.ts';
 import { SOAK_FILES } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';

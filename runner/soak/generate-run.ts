@@ -5,6 +5,7 @@
 
 import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { onTarget } from '../../extensions/servers/soak/generate-on-target.ts';
 import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
@@ -22,7 +23,6 @@ import { generateLoad } from './generate/load.ts';
 import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
 import { caseOfSeed } from './generate/rotation.ts';
-import { onTarget } from './generate-on-target.ts';
 import { LONG_RUN_US } from './long-runs.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { generateSettings, pick, type Swarm } from './swarm.ts';

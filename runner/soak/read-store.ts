@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { ifPossible } from '../../base/if-possible.ts';
-import { linkTo } from '../../reports/link.ts';
+import { linkTo } from '../../reports/html/link.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type {
   Indexed,
@@ -9,8 +9,8 @@ import type {
   IndexedSoak,
   StoreIndex,
 } from '../../reports/model/store-index.ts';
-import { testedByRun } from '../../reports/target-name.ts';
-import { shortened } from '../../reports/text/terminal.ts';
+import { shortened } from '../../reports/terminal/terminal.ts';
+import { testedByRun } from '../../reports/wording/target-name.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { signaturesOf } from '../store/json-fields.ts';

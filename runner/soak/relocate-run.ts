@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { PROGRAM_NAME, quoted } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
-import { escapeHtml, pack } from '../../reports/template.ts';
+import { escapeHtml, pack } from '../../reports/html/template.ts';
 import { replaceFile } from '../store/replace-file.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { readShrinkReport, writeShrinkReport } from '../store/shrunk-files.ts';

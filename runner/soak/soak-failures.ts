@@ -14,9 +14,9 @@ import { harmsData } from '../../rules/harm.ts';
 import { keyOf } from '../../rules/identity.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { portablePath } from '../settings/project-path.ts';
+import { entryOf, identityInEntry, isListed } from '../signatures/entry.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
-import { entryOf, identityInEntry, isListed } from '../store/signatures/entry.ts';
 import { adviceOf } from './expected-findings.ts';
 import { bySeed, type SeedResult } from './results-log.ts';
 

@@ -1,12 +1,12 @@
 /** The start of a soak's result and its rows, for every output. */
 import { count, counted } from '../../base/counted.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import { describeLead } from '../../reports/failures/describe.ts';
 import { countNovelties } from '../../reports/failures/novelty.ts';
-import { KNOWN_ISSUE } from '../../reports/panics.ts';
-import { describeChecks, notCheckedRow, rowWith } from '../../reports/result-rows.ts';
-import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/target-wording.ts';
-import { joined } from '../../reports/text/terminal.ts';
+import { describeChecks, notCheckedRow, rowWith } from '../../reports/summary/result-rows.ts';
+import { joined } from '../../reports/terminal/terminal.ts';
+import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
+import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/wording/target-wording.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
 import { expectedRows } from './expected-findings.ts';
 import type { SoakReport } from './soak-report.ts';

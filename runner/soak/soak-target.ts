@@ -1,4 +1,4 @@
-import { joinTargets } from '../../reports/target-name.ts';
+import { joinTargets } from '../../reports/wording/target-name.ts';
 import { targetOf } from '../settings/target.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakPlan } from './soak-folder.ts';

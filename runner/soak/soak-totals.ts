@@ -1,8 +1,8 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
-import { neverRan } from '../../reports/run-warnings.ts';
-import { withDefects } from '../../reports/target-name.ts';
-import { factor } from '../../reports/wording.ts';
+import { neverRan } from '../../reports/summary/run-warnings.ts';
+import { withDefects } from '../../reports/wording/target-name.ts';
+import { factor } from '../../reports/wording/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
 import type { SoakReport } from './soak-report.ts';
 import { ENDLESS_SEEDS } from './soak-seeds.ts';

@@ -10,7 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { callsIn, type FakeRun, fakeWorker, type WorkerCall } from '../../testing/fake-worker.ts';
+import {
+  callsIn,
+  type FakeRun,
+  fakeWorker,
+  type WorkerCall,
+} from '../../testing/commands/fake-worker.ts';
 import { sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { optionsOfSeed } from './generate-run.ts';

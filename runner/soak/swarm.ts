@@ -2,10 +2,10 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { Template } from '../../nemesis/fault.ts';
+import type { ServerVersion } from '../../extensions/servers/connect/server-info.ts';
+import type { Template } from '../../nemesis/faults/fault.ts';
 import { findNemesis, NEMESES } from '../../nemesis/index.ts';
 import { SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
-import type { ServerVersion } from '../servers/connect/server-info.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { countBreaches } from '../../checker/quota/breach-counts.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
 import { readTrends } from './trends.ts';

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { renderAddedRun, renderStoreHtml } from '../../reports/html.ts';
-import { linkTo } from '../../reports/link.ts';
+import { renderAddedRun, renderStoreHtml } from '../../reports/html/html.ts';
+import { linkTo } from '../../reports/html/link.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
 import { comparisonPage, comparisonPath } from '../compare/comparison-page.ts';
 import { AppendFile } from '../store/append-file.ts';

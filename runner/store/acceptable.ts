@@ -2,14 +2,14 @@
  * Lost or corrupt data is never offered for `expected-findings`, and neither is a violation that
  * keeps a run from finishing. A user can still list both.
  */
-import { harmOf } from '../../checker/catalogue.ts';
+import { harmOf } from '../../checker/rows/catalogue.ts';
 import { canExplain } from '../../reports/failures/attribute.ts';
 import { groupFailures } from '../../reports/failures/group.ts';
 import type { FailureAdvice } from '../../reports/model/run-summary.ts';
 import { mayCutRunShort } from '../../rules/catalogue/index.ts';
 import { harmsData } from '../../rules/harm.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
-import { entryOf, identityInEntry, isListed } from './signatures/entry.ts';
+import { entryOf, identityInEntry, isListed } from '../signatures/entry.ts';
 
 /** Whether an entry could accept damage to data, whatever its violations have done so far. */
 function acceptsDataHarm(entry: string): boolean {

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { GrowingFloat64, GrowingInt32 } from '../../checker/growing.ts';
+import { GrowingFloat64, GrowingInt32 } from '../../checker/typed-arrays/growing.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import { AppendFile } from './append-file.ts';
 import { StoreError } from './store-error.ts';

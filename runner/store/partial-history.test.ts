@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import { HistoryFiles } from './history-files.ts';
 import { PartialHistory } from './partial-history.ts';
 

@@ -8,7 +8,7 @@ import { ifPossible } from '../../base/if-possible.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { STILL_GOING } from '../../checker/run-checks.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { portable, portablePath } from '../settings/project-path.ts';

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import { planUntil } from '../settings/decide-plan.ts';
 import { topologyFor } from '../settings/options.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';

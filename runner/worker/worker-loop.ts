@@ -1,12 +1,12 @@
 import { performance } from 'node:perf_hooks';
 import { UsageError } from '../../base/usage-error.ts';
+import { ClusterKeeper } from '../../extensions/servers/start/processes/cluster-keeper.ts';
 import { Interrupted } from '../phases/interrupted.ts';
 import { optimiseLate } from '../run/compiler.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
 import { type NodeRunRequest, run } from '../run/run.ts';
 import { trial } from '../run/trial.ts';
-import { ClusterKeeper } from '../servers/start/processes/cluster-keeper.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { endWithParent } from './end-with-parent.ts';

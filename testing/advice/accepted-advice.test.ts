@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { wavetankIn } from '../command-line.ts';
+import { wavetankIn } from '../commands/command-line.ts';
+import { temporaryFolder } from '../commands/temporary-folder.ts';
 import { repositoryFiles, repositoryText } from '../conventions/repository.ts';
 import { nodes, readSource } from '../conventions/rule.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
 import { refusedAdviceIn } from './accepted-advice.ts';
 import { takeChildOutputs } from './child-output.ts';
 

@@ -14,7 +14,7 @@ const HARMLESS: ReadonlyMap<string, string> = new Map([
   ['cluster/tikv/columns/bound.ts view', 'written before it is read'],
   ['cluster/raft/quorum.ts scratch', 'emptied before it is used'],
   ['cluster/tidb/executor/expression/expression-function.ts FUNCTIONS', 'filled on loading'],
-  ['cluster/tidb/executor/expression/decimal.ts POWERS', 'powers of ten are the same in all runs'],
+  ['cluster/tidb/decimal.ts POWERS', 'powers of ten are the same in all runs'],
 ]);
 
 /** Methods that change a collection, an array or a view. */

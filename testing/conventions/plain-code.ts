@@ -21,7 +21,7 @@ export const nothingUnfinished: Convention = {
     ),
 };
 
-/** A skipped test checks nothing. The one exception is `testing/skipping-runner.ts`. */
+/** A skipped test checks nothing. The one exception is `testing/setup/skipping-runner.ts`. */
 export const everyTestRuns: Convention = {
   title: 'no test is focused or skipped',
   applies: isTest,

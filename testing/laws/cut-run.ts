@@ -1,7 +1,7 @@
 /** Simulated runs whose folders can be left as a kill at any moment would leave them. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { WrappedSession } from '../../cases/shared/client/wrapped-session.ts';
+import { WrappedSession } from '../../cases/shared/wrapped-session.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { ClientReports } from '../../runner/phases/client-reports.ts';
 import {

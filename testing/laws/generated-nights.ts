@@ -6,12 +6,12 @@ import fc from 'fast-check';
 import type { CheckResult } from '../../checker/checker.ts';
 import { checkOf, RULES, type RuleId } from '../../rules/catalogue/index.ts';
 import { violationOf } from '../../rules/violation.ts';
+import { violationsOfRun } from '../../runner/signatures/violations.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { historyBefore } from '../../runner/soak/soak-history.ts';
 import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
-import { violationsOfRun } from '../../runner/store/signatures/violations.ts';
 import { sampleResult } from '../samples/sample-soak.ts';
 
 /** Causes and symptoms of every harm, and two rules of one mechanism. */

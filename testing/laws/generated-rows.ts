@@ -1,10 +1,10 @@
 /** Generated results of seeds, and the rows that a run and a soak show for them. */
 import fc from 'fast-check';
-import { ALL_RULES } from '../../checker/catalogue.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import { ALL_RULES } from '../../checker/rows/catalogue.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
-import { withVerdictCounts } from '../../reports/result-counters.ts';
-import { rowsOfRun } from '../../reports/run-rows.ts';
+import { withVerdictCounts } from '../../reports/summary/result-counters.ts';
+import { rowsOfRun } from '../../reports/summary/run-rows.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { sampleResult } from '../samples/sample-soak.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compose } from '../../checker/checker.ts';
-import { causesOf } from '../../reports/causes.ts';
 import { compareFailures } from '../../reports/comparison/compare-failures.ts';
-import { latestOf } from '../../reports/latest.ts';
+import { causesOf } from '../../reports/store-index/causes.ts';
+import { latestOf } from '../../reports/store-index/latest.ts';
 import { checksOfWorstFailure } from '../../runner/phases/worst-failure.ts';
 import { failureName, failuresIn } from '../../runner/run/failed-check.ts';
 import { readSoaks } from '../../runner/soak/read-store.ts';

@@ -8,7 +8,7 @@ import { describeComparison } from '../../reports/comparison/comparison-words.ts
 import { comparedSoak } from '../../runner/soak/compared-soak.ts';
 import type { SoakFolder, SoakPlan } from '../../runner/soak/soak-folder.ts';
 import { ANY_RUNS, SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
-import { wavetankIn } from '../command-line.ts';
+import { wavetankIn } from '../commands/command-line.ts';
 import { FIGURE_KINDS, soakWithFigure } from '../samples/sample-figures.ts';
 import { measuredSeeds } from '../samples/sample-measured.ts';
 import { SAMPLE_RESULTS, sampleSoakReport } from '../samples/sample-soak.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { rowsOfSoak } from '../../runner/soak/soak-rows.ts';

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { PROGRAM } from '../program.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { PROGRAM } from '../commands/program.ts';
+import { temporaryFolder } from '../commands/temporary-folder.ts';
 
 function soak(cwd: string, flags: string) {
   const args = ['soak', ...flags.split(' '), '--no-shrink', '--jobs=1'];

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { MemoryCounters } from '../../checker/rows/memory.ts';
-import type { ResultRow } from '../../checker/run-check.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
 import { renderSoakText } from '../../commands/soak/soak-text.ts';
-import { checkGroups } from '../../reports/check-groups.ts';
+import { checkGroups } from '../../reports/summary/check-groups.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { rowsOfSoak } from '../../runner/soak/soak-rows.ts';
 import { sampleSoakReport } from '../samples/sample-soak.ts';

@@ -31,7 +31,7 @@ import {
   type CommandRunner,
   ExpectedError,
   unknownCommand,
-} from '../golden-script.ts';
+} from '../golden/golden-script.ts';
 import { MemoryEngine } from '../tikv/memory-engine.ts';
 import {
   shownError,

@@ -10,7 +10,7 @@ import {
   type CommandRunner,
   ExpectedError,
   unknownCommand,
-} from '../golden-script.ts';
+} from '../golden/golden-script.ts';
 import type { ModelRegion, PdModel } from './pd-model.ts';
 import { PdWorld } from './pd-world.ts';
 

@@ -8,7 +8,12 @@ import {
   type RaftConfig,
   type RaftMessage,
 } from '../../cluster/raft/index.ts';
-import { type Args, type Command, type CommandRunner, unknownCommand } from '../golden-script.ts';
+import {
+  type Args,
+  type Command,
+  type CommandRunner,
+  unknownCommand,
+} from '../golden/golden-script.ts';
 import { shownConf, shownEntry, shownMessage, shownStatus, shownTerms } from './raft-show.ts';
 import { RaftWorld } from './raft-world.ts';
 

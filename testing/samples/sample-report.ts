@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
+import type { FaultRecord, PlannedFault } from '../../nemesis/faults/fault.ts';
 import type { MemoryReport, TrackedBytes } from '../../reports/model/memory-report.ts';
 import type {
   OperationSeries,

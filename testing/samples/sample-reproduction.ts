@@ -1,5 +1,5 @@
+import type { ReproductionPageData } from '../../reports/drawing/page-data.ts';
 import type { ColumnResult } from '../../reports/model/reproduction.ts';
-import type { ReproductionPageData } from '../../reports/page-data.ts';
 import { sampleReport } from './sample-report.ts';
 
 /** A synthetic reproduction for tests of its output formats: one version fails, one passes. */

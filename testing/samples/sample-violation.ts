@@ -1,6 +1,6 @@
 import type { Violation } from '../../rules/violation.ts';
-import { identityIn } from '../../runner/store/signatures/signature.ts';
-import { summaryOf } from '../../runner/store/signatures/violations.ts';
+import { identityIn } from '../../runner/signatures/signature.ts';
+import { summaryOf } from '../../runner/signatures/violations.ts';
 
 /** The violation with a signature, as its rule declares it. */
 export function sampleViolation(signature: string, differs: Partial<Violation> = {}): Violation {

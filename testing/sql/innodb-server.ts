@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
-import { MysqlSession } from '../../runner/servers/connect/mysql-session.ts';
+import { MysqlSession } from '../../runner/mysql-client/mysql-session.ts';
 import type { ScriptServer } from './session-world.ts';
 
 const DATABASE = 'wavetank_script';

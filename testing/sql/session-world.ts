@@ -1,7 +1,7 @@
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
-import { type Command, type CommandRunner, ExpectedError } from '../golden-command.ts';
+import { type Command, type CommandRunner, ExpectedError } from '../golden/golden-command.ts';
 import { datumText, SimulatedSql } from './simulated-sql.ts';
 
 /** A statement that has not returned after this long is considered blocked; virtual µs. */

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
+import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
 import { createCluster } from '../../cluster/cluster.ts';
-import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { Database, ProfileName } from '../../cluster/shared/profiles.ts';

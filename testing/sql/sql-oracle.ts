@@ -23,7 +23,7 @@
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
-import { type MariaDb, startMariaDb } from '../servers/mariadb.ts';
+import { type MariaDb, startMariaDb } from '../programs/mariadb.ts';
 import { datumText, SimulatedSql } from './simulated-sql.ts';
 
 /** The result of a statement. */

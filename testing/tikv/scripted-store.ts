@@ -22,8 +22,8 @@ import type { Tracker } from '../../cluster/tidb/memory/tracker.ts';
 import { BIGINT } from '../../cluster/tidb/schema/catalog-type.ts';
 import type { Interruption, ScanSpec } from '../../cluster/tidb/transaction.ts';
 import type { CopReply, CopRequest, KvRequest } from '../../cluster/tikv/request.ts';
-import { KvCluster, keyOf, SPACE } from '../kv-cluster.ts';
-import { memoryNode } from '../memory-node.ts';
+import { memoryNode } from '../sql/memory-node.ts';
+import { KvCluster, keyOf, SPACE } from '../txn/kv-cluster.ts';
 
 /** Rows of a response, and their encoded size: about 100 MiB, without any array. */
 const ROWS = 12_900_000;

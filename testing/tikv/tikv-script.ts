@@ -3,7 +3,12 @@ import type { RegionRoute } from '../../cluster/pd/index.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import type { KvRequestBody } from '../../cluster/tikv/request.ts';
-import { type Args, type Command, type CommandRunner, unknownCommand } from '../golden-script.ts';
+import {
+  type Args,
+  type Command,
+  type CommandRunner,
+  unknownCommand,
+} from '../golden/golden-script.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';
 import type { StepWithoutRegion } from '../pd/scripted-pd.ts';
 import { type Destination, TikvClient } from './tikv-client.ts';

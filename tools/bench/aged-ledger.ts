@@ -8,7 +8,7 @@ import { ledgerOptions } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { isVerification, LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import { KNOWN_ISSUE } from '../../reports/panics.ts';
+import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';

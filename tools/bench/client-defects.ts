@@ -1,4 +1,4 @@
-import type { Assertions } from '../../cluster/checks/events/assertions.ts';
+import type { Assertions } from '../../cluster/checks/assertions.ts';
 import { Invariants } from '../../cluster/checks/events/invariants.ts';
 import { type MutantRecipe, nameOf, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { startBrowser } from '../../testing/browser.ts';
+import { startBrowser } from '../../testing/programs/browser.ts';
 
 const ROUNDS = 5;
 

@@ -2,14 +2,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { packageRoot } from '../../package-root.ts';
-import { buildForBrowser } from '../../reports/browser-script.ts';
+import { buildForBrowser } from '../../reports/html/browser-script.ts';
 import {
   PAGES,
   type PageName,
   pack,
   simulationPath,
   templatePath,
-} from '../../reports/template.ts';
+} from '../../reports/html/template.ts';
 import { licenceNotices } from './licences.ts';
 
 /** Allows only the page's inline script and style, and no network request. */

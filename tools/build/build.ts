@@ -18,12 +18,12 @@ const isIgnored = npm_command === 'pack' && npm_config_ignore_scripts === 'true'
 if (npm_lifecycle_event !== 'prepare' || !(isLinked || isIgnored)) {
   const { buildPages } = await import('./build-page.ts');
   const { bundle } = await import('./bundle.ts');
-  const { bundleApplicationFiles } = await import('./application-files.ts');
+  const { bundleApplicationFiles } = await import('../../extensions/applications/build.ts');
   const { writeTypes } = await import('./write-types.ts');
   const entries = {
     cli: 'cli.ts',
     library: 'library/index.ts',
-    'app-core': 'app/core.ts',
+    'app-core': 'extensions/applications/core.ts',
   };
   await Promise.all([buildPages(), bundle(entries, join(DIST, 'bundle'))]);
   await bundleApplicationFiles(join(DIST, 'bundle'));

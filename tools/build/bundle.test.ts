@@ -9,7 +9,7 @@ import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 
 const SETTINGS = {
   runTimeUs: 2_000_000,

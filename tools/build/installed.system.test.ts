@@ -16,11 +16,11 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { buildProgram } from '../../commands/program.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
-import { withPage } from '../../testing/browser.ts';
+import { withPage } from '../../testing/programs/browser.ts';
+import { freePorts } from '../../testing/programs/free-ports.ts';
+import { RedisServer } from '../../testing/programs/redis.ts';
+import { systemProgram } from '../../testing/programs/system-package.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
-import { freePorts } from '../../testing/servers/free-ports.ts';
-import { RedisServer } from '../../testing/servers/redis.ts';
-import { systemProgram } from '../../testing/servers/system-package.ts';
 import { guides } from '../manual/guides/follow.ts';
 
 const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';

@@ -6,7 +6,11 @@ import { camelCased } from '../../runner/request/parse-flags.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { writeJsonTypes } from './write-json-types.ts';
 
-const ENTRIES = ['library/index.ts', 'app/index.ts', 'app/setup.ts'];
+const ENTRIES = [
+  'library/index.ts',
+  'extensions/applications/index.ts',
+  'extensions/applications/setup.ts',
+];
 const FLAG_FILE = 'library/run-flags.ts';
 const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
 

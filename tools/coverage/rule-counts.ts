@@ -7,7 +7,7 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import { involved, symptom } from '../../checker/evidence-parts.ts';
 import { RequestAudit } from '../../cluster/checks/index.ts';
-import { countsIn } from '../../reports/rule-counts.ts';
+import { countsIn } from '../../reports/summary/rule-counts.ts';
 import { hasSubRules, idsOf, isRuleId, RULES } from '../../rules/catalogue/index.ts';
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import type { RuleCounts } from '../../rules/collector.ts';

@@ -1,4 +1,4 @@
-import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 
 /** What happened in one seed on a local cluster, by its report rather than its plan. */

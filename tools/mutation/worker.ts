@@ -1,7 +1,7 @@
 /** Runs seeds of a plain soak with one mutant on. It is compiled with the commit under test. */
 import { createHash } from 'node:crypto';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
-import { messageOf } from '../../checker/error-message.ts';
+import { messageOf } from '../../checker/errors/error-message.ts';
 import { type Observer, UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
 import { drain } from '../../runner/run/drain.ts';

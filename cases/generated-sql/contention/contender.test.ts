@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import { Choices } from '../../shared/choices.ts';
 import { Client } from '../../shared/client/client.ts';
 import type { ServerTraits } from '../server.ts';

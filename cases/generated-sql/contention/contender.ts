@@ -5,13 +5,7 @@ import type { Session } from '../../../cluster/shared/session.ts';
 import type { Choices } from '../../shared/choices.ts';
 import type { Client } from '../../shared/client/client.ts';
 import { type ArrivalSchedule, PacedClient } from '../../shared/client/pacing.ts';
-import {
-  COMMITTED,
-  failureText,
-  giveUp,
-  isErrorOf,
-  numberOf,
-} from '../../shared/client/responses.ts';
+import { COMMITTED, failureText, giveUp, isErrorOf, numberOf } from '../../shared/responses.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
 import {
   beginSql,

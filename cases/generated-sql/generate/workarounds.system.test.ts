@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Dialect } from '../../../cluster/shared/session.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
-import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts';
+import { type MariaDb, startMariaDb } from '../../../testing/programs/mariadb.ts';
 import { Choices } from '../../shared/choices.ts';
 import { constant, type ModelExpression } from '../model/expression.ts';
 import { selectSql } from '../model/select.ts';

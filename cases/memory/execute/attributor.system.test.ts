@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { EXECUTION, type ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
-import { runBasicSearch } from '../../../testing/basic-search.ts';
+import { runBasicSearch } from '../../../testing/runs/basic-search.ts';
 
 const SHORT = { seed: '2', nemeses: [], runTimeUs: 8 * SECOND_US, transfersPerSecond: 5 };
 

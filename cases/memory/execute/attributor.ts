@@ -15,8 +15,8 @@ import {
   triggerOf,
   triggersOf,
 } from '../../../checker/contract/triggers.ts';
-import { ignoreFailure } from '../../shared/client/responses.ts';
 import { locateByRows, narrowed } from '../../shared/pressure/row-experiment.ts';
+import { ignoreFailure } from '../../shared/responses.ts';
 import { ExperimentQuotas } from './experiment-quotas.ts';
 import type { Pressure, ReferenceExecution, ScenarioRunner } from './scenario-runner.ts';
 

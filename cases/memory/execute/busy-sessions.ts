@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { ignoreFailure } from '../../shared/client/responses.ts';
 import { type Overdue, Supervisor } from '../../shared/pressure/supervisor.ts';
+import { ignoreFailure } from '../../shared/responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 
 /** With the statement's own session, the server limit has one to kill and two to spare. */

@@ -1,5 +1,4 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import {
   type Accounting,
   type ExecutionRecord,
@@ -9,11 +8,12 @@ import {
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
+import { symptomsOfError } from '../../../checker/errors/symptoms.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../shared/case.ts';
-import { failureText } from '../../shared/client/responses.ts';
 import { areEqual } from '../../shared/pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES } from '../../shared/pressure/session-quota.ts';
+import { failureText } from '../../shared/responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES } from './ample-quota.ts';
 import { withPlanAudit } from './plan-audit.ts';

@@ -1,11 +1,11 @@
-import { quotaEnding } from '../../../checker/contract/errors.ts';
+import { quotaEnding } from '../../../checker/errors/errors.ts';
 import { LEDGER_F, type ProgressValue } from '../../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
+import { failureText, rollBack } from '../responses.ts';
 import type { Client, Ended } from './client.ts';
 import type { Deadline } from './deadline.ts';
-import { failureText, rollBack } from './responses.ts';
 
 /**
  * Base class of the clients of all cases. A client reconnects as needed, runs operations in a loop

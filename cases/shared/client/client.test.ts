@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
-import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import { Client } from './client.ts';
 
 const OPTIONS = { process: 4, processes: 10, node: 0, spread: true };

@@ -5,12 +5,12 @@ import type { CaseContext } from '../case.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import { Choices } from '../choices.ts';
 import type { ReadTable } from '../reads/index.ts';
+import { failureText } from '../responses.ts';
 import { type RecordedSession, SUCCEEDS } from '../statements/recorded-session.ts';
 import { drawStyles, type TxnStyle, type TxnTraits } from '../styles/index.ts';
 import { StyledTransaction } from '../styles/styled-transaction.ts';
 import type { TxnMode } from '../txn-mode.ts';
 import type { Deadline } from './deadline.ts';
-import { failureText } from './responses.ts';
 
 const FIRST_BACK_OFF_US = 100_000;
 const LONGEST_BACK_OFF_US = 2_000_000;

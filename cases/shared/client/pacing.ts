@@ -1,8 +1,8 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import type { TransactionEnd } from '../responses.ts';
 import { CaseClient } from './case-client.ts';
 import type { Client } from './client.ts';
 import type { Deadline } from './deadline.ts';
-import type { TransactionEnd } from './responses.ts';
 import { SharedSchedule } from './shared-schedule.ts';
 
 /**

@@ -5,8 +5,8 @@ import { SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import type { NamedResult, NamedSession } from '../case-definition.ts';
+import { WrappedSession } from '../wrapped-session.ts';
 import { type ColumnWatch, withNamedRows } from './named-rows.ts';
-import { WrappedSession } from './wrapped-session.ts';
 
 /** A single statement that leaves its transaction open, unless it fails. */
 const ON_ROWS = /^\s*(select|insert|update|delete|replace)\b[^;]*;?\s*$/i;

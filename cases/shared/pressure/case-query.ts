@@ -1,11 +1,11 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { NO_RESPONSE } from '../../../checker/causes/symptoms.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import { NO_RESPONSE } from '../../../checker/errors/symptoms.ts';
 import { type ErrorKind, REJECTIONS } from '../../../checker/statements/error-kinds.ts';
 import type { PossibleResponses } from '../../../checker/statements/record.ts';
 import { ConnectionLost, type SqlError } from '../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
-import { isErrorOf } from '../client/responses.ts';
+import { isErrorOf } from '../responses.ts';
 import type { CaseSession, SupervisedSession } from './connection.ts';
 import { executeUnderPressure, type PressuredStatement, type PressureOutcome } from './executor.ts';
 import { setQuota } from './session-quota.ts';

@@ -1,7 +1,7 @@
 import type { Excuse } from '../../../checker/causes/fault-periods.ts';
-import type { Symptom } from '../../../checker/causes/symptoms.ts';
 import type { Enforcement, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import type { Symptom } from '../../../checker/errors/symptoms.ts';
 import type { PossibleResponses } from '../../../checker/statements/record.ts';
 import type { Parameter } from '../../../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';

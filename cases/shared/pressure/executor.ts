@@ -12,7 +12,6 @@
  * for the judge (`checker/contract/judge.ts`). Callers compare results by `result-digest.ts`.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
-import { isOutOfSpace, quotaEnding } from '../../../checker/contract/errors.ts';
 import {
   type ExecutionRecord,
   endingByUsage,
@@ -20,8 +19,9 @@ import {
 } from '../../../checker/contract/execution.ts';
 import { MAX_IDLE_SECONDS } from '../../../checker/contract/judge.ts';
 import type { SecondEvent } from '../../../checker/contract/scenario.ts';
+import { isOutOfSpace, quotaEnding } from '../../../checker/errors/errors.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
-import { failureText, ignoreFailure } from '../client/responses.ts';
+import { failureText, ignoreFailure } from '../responses.ts';
 import type { MeasuredStatement, ObservedConnection, SupervisedSession } from './connection.ts';
 import { currentTs, NO_QUOTA, setQuota } from './session-quota.ts';
 import { type Overdue, Supervisor, type TimeLimits } from './supervisor.ts';

@@ -1,11 +1,11 @@
-/** `commands/quota/` and `runner/servers/` apply the same table over the MySQL protocol. */
+/** `extensions/quota/` and `extensions/servers/` apply the same table over the MySQL protocol. */
 
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import type { AllocationProbe } from '../../../cluster/tidb/index.ts';
-import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
 import { UNWATCHED } from '../../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../../runner/phases/run-phases.ts';
 import { drain } from '../../../runner/run/drain.ts';
@@ -13,7 +13,7 @@ import { resolveOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
 import { assemble } from '../../../runner/simulation/assemble.ts';
 import { simulatedPhases } from '../../../runner/simulation/simulated-phases.ts';
-import { MISBEHAVIOURS, type Misbehaviour, spoil } from '../../../testing/misbehaviours.ts';
+import { MISBEHAVIOURS, type Misbehaviour, spoil } from '../../../testing/runs/misbehaviours.ts';
 import type { CaseName } from '../../index.ts';
 import { MemoryCase } from '../../memory/index.ts';
 

@@ -1,7 +1,7 @@
 import { ER } from '../../../base/error-codes.ts';
 import type { SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { isErrorOf } from '../client/responses.ts';
+import { isErrorOf } from '../responses.ts';
 
 /** Value of `tidb_mem_quota_query` that disables the quota. */
 export const NO_QUOTA = -1;

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { ignoreFailure } from '../client/responses.ts';
+import { ignoreFailure } from '../responses.ts';
 import { isListed, type ObservedConnection } from './connection.ts';
 
 /** For goroutine dumps and interrupts. */

@@ -8,10 +8,10 @@ import { resolveOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
 import { assemble } from '../../../runner/simulation/assemble.ts';
 import { observedSource } from '../../../runner/simulation/simulated-connection.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
 import type { CaseName } from '../../index.ts';
-import { WrappedSession } from '../client/wrapped-session.ts';
 import type { AvoidedDefect } from '../target-context.ts';
+import { WrappedSession } from '../wrapped-session.ts';
 
 const SHORT: Settings = {
   tidb: 1,

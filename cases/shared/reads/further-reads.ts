@@ -3,7 +3,7 @@ import { cellsOf, identityOf, type RowCells } from '../../../checker/timestamps/
 import type { Cell, FurtherRead } from '../../../checker/timestamps/transaction.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
-import { ifDeclared } from '../client/responses.ts';
+import { ifDeclared } from '../responses.ts';
 import type { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { TxnTraits } from '../styles/index.ts';
 import type { RowWrite } from '../styles/write-forms.ts';

@@ -14,7 +14,7 @@ import type { PossibleResponses, SentTransaction } from '../../../checker/statem
 import { type RowCells, type RowLayout, shownBy } from '../../../checker/timestamps/selection.ts';
 import type { FurtherRead } from '../../../checker/timestamps/transaction.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
-import { asInteger, ifDeclared } from '../client/responses.ts';
+import { asInteger, ifDeclared } from '../responses.ts';
 import {
   INDEX_NAMES,
   type SqlRow,

@@ -1,5 +1,5 @@
 /** The ways in which a new session can read at a timestamp. */
-import { asOf } from '../styles/stale-read.ts';
+import { asOf } from '../statements/stale-read.ts';
 
 export interface ReadWay {
   /** The statements before the query. */

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
-import { ScriptedDatabase, type ScriptedResponse } from '../../../testing/scripted-database.ts';
+import {
+  ScriptedDatabase,
+  type ScriptedResponse,
+} from '../../../testing/runs/scripted-database.ts';
 import { LEDGER_TABLE } from '../../ledger/ledger-sql.ts';
 import { SchemaChanger } from './index.ts';
 

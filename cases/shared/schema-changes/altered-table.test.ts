@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SchemaLog } from '../../../checker/schema-changes.ts';
-import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import type { CaseContext } from '../case.ts';
 import { AlteredTable } from './altered-table.ts';
 

@@ -2,7 +2,7 @@ import { counted } from '../../../base/counted.ts';
 import { ER } from '../../../base/error-codes.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { isInternalJobError, symptomsOfJobError } from '../../../checker/causes/job-errors.ts';
-import { codeOf } from '../../../checker/contract/errors.ts';
+import { codeOf } from '../../../checker/errors/errors.ts';
 import { isIndexMismatch } from '../../../checker/ledger/ledger-ops.ts';
 import type { SchemaComparison, SchemaLog } from '../../../checker/schema-changes.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { numberOf } from '../client/responses.ts';
+import { numberOf } from '../responses.ts';
 
 const BACKFILL_SECONDS = 6;
 /** An entry for each of three replicas. */

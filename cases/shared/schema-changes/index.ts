@@ -15,12 +15,12 @@
 import { ER } from '../../../base/error-codes.ts';
 import type { ReleaseFeature } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { codeOf } from '../../../checker/contract/errors.ts';
+import { codeOf } from '../../../checker/errors/errors.ts';
 import { SchemaLog } from '../../../checker/schema-changes.ts';
 import { errorKindOf } from '../../../checker/statements/error-kinds.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
-import { failureText, ignoreFailure } from '../client/responses.ts';
+import { failureText, ignoreFailure } from '../responses.ts';
 import type { RecordedSession } from '../statements/recorded-session.ts';
 import { supports } from '../target-context.ts';
 import type { WorkloadTable } from '../workload-table.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import type { DdlJob } from './ddl-jobs.ts';
 import { JobControl } from './job-control.ts';
 

@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
-import { ignoreFailure } from '../client/responses.ts';
+import { ignoreFailure } from '../responses.ts';
 import { type DdlJob, describeJob, isDdlOwner, unfinishedJobs } from './ddl-jobs.ts';
 
 const POLL_US = SECOND_US;

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { NO_RESPONSE } from '../../../checker/causes/symptoms.ts';
+import { NO_RESPONSE } from '../../../checker/errors/symptoms.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { QueryResult, SessionSource } from '../../../cluster/shared/session.ts';
-import { neverRan } from '../../../reports/run-warnings.ts';
+import { neverRan } from '../../../reports/summary/run-warnings.ts';
 import { composeDimensions } from '../../../runner/report/compose-dimensions.ts';
 import { drain } from '../../../runner/run/drain.ts';
 import { trial } from '../../../runner/run/trial.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
 import { optionsOfPlainSeed } from '../../../runner/soak/plain-soak.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
-import { WrappedSession } from '../client/wrapped-session.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
+import { WrappedSession } from '../wrapped-session.ts';
 
 const SETTINGS: Settings = {
   nemeses: ['schema_changes'],

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SchemaLog } from '../../../checker/schema-changes.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
-import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
+import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import type { Persist } from './altered-table.ts';
 import { ScratchTables } from './scratch-tables.ts';
 

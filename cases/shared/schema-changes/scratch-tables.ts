@@ -2,7 +2,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import type { SchemaLog } from '../../../checker/schema-changes.ts';
 import type { CaseContext } from '../case.ts';
 import { Choices } from '../choices.ts';
-import { ignoreFailure } from '../client/responses.ts';
+import { ignoreFailure } from '../responses.ts';
 import { AlteredTable, type Persist } from './altered-table.ts';
 import { ADDED_PREFIX, clauseOf } from './changes.ts';
 import { SCRATCH_COLUMNS, ScratchRows } from './scratch-rows.ts';

@@ -1,6 +1,6 @@
 /** The values that the columns of built-in queries can have. */
 import type { ColumnDomain } from '../../../checker/statements/record.ts';
-import { asInteger } from '../client/responses.ts';
+import { asInteger } from '../responses.ts';
 
 export const INTEGERS: ColumnDomain = {
   text: 'an integer',

@@ -13,9 +13,9 @@ import type {
   SessionSource,
   TxnInfo,
 } from '../../../cluster/shared/session.ts';
-import { failureText } from '../client/responses.ts';
-import { WrappedSession } from '../client/wrapped-session.ts';
 import type { CaseSession, ObservedConnection } from '../pressure/connection.ts';
+import { failureText } from '../responses.ts';
+import { WrappedSession } from '../wrapped-session.ts';
 
 const BEGINS = /^\s*(?:BEGIN|START TRANSACTION)\b[^;]*;?\s*$/i;
 const USES_TABLE = /\b(?:FROM|INTO|UPDATE) /i;

@@ -5,7 +5,7 @@ import type { PossibleResponses } from '../../../checker/statements/record.ts';
 import { excerptOf } from '../../../checker/statements/violation.ts';
 import { classifyFailure, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Client } from '../client/client.ts';
-import { failureText, isErrorOf } from '../client/responses.ts';
+import { failureText, isErrorOf } from '../responses.ts';
 
 const RETRY_LIMIT = 200;
 const RETRY_PAUSE_US = 3_000_000;

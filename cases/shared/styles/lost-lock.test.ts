@@ -8,7 +8,7 @@ import {
 import { errorKindOf } from '../../../checker/statements/error-kinds.ts';
 import type { PossibleResponses } from '../../../checker/statements/record.ts';
 import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
-import { failureText } from '../client/responses.ts';
+import { failureText } from '../responses.ts';
 import { PRESENT } from '../statements/affected-rows.ts';
 import type { RecordedSession } from '../statements/recorded-session.ts';
 import type { WorkloadTable } from '../workload-table.ts';

@@ -8,12 +8,14 @@ import type {
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
-import { ifDeclared } from '../client/responses.ts';
 import { FurtherReads } from '../reads/further-reads.ts';
 import type { ReadTable } from '../reads/index.ts';
+import { ifDeclared } from '../responses.ts';
 import { countsOf, PRESENT } from '../statements/affected-rows.ts';
 import { PlainTransaction } from '../statements/plain-transaction.ts';
+import { withMarkers } from '../statements/prepared.ts';
 import type { RecordedSession } from '../statements/recorded-session.ts';
+import { beginStaleRead } from '../statements/stale-read.ts';
 import type { SqlRow } from '../workload-table.ts';
 import {
   NEW_INDEX_READ,
@@ -22,8 +24,6 @@ import {
   UNDONE_WORKS,
   WRITE_FORMS,
 } from './index.ts';
-import { withMarkers } from './prepared.ts';
-import { beginStaleRead } from './stale-read.ts';
 import { UNDONE_WORK } from './undone-work.ts';
 import {
   allowsForm,

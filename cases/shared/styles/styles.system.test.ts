@@ -3,13 +3,13 @@ import type { QueryResult, Session, SessionSource } from '../../../cluster/share
 import { drain } from '../../../runner/run/drain.ts';
 import { hasDimensions } from '../../../runner/settings/dimensions.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
 import { CASES, type CaseName } from '../../index.ts';
-import { WrappedSession } from '../client/wrapped-session.ts';
+import { withMarkers } from '../statements/prepared.ts';
+import { beginStaleRead } from '../statements/stale-read.ts';
 import { TABLE_FEATURES } from '../workload-table.ts';
+import { WrappedSession } from '../wrapped-session.ts';
 import { TXN_STYLES, UNDONE_WORKS } from './index.ts';
-import { withMarkers } from './prepared.ts';
-import { beginStaleRead } from './stale-read.ts';
 
 const SIMULATED = TXN_STYLES.filter((style) => style !== 'stale-read');
 const SHORT: Settings = {

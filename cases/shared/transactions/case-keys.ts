@@ -3,7 +3,7 @@ import { KEYED_WORKLOADS, type ReadModes } from '../../../checker/timestamps/acc
 import type { CaseKeys } from '../../../checker/timestamps/of-run.ts';
 import type { RowLayout } from '../../../checker/timestamps/selection.ts';
 import { isWrite, underReadCommitted } from '../../../checker/timestamps/transaction.ts';
-import { SETUP } from '../../../checker/workload-checker.ts';
+import { SETUP } from '../../../checker/workload/workload-checker.ts';
 import { ReadTable } from '../reads/index.ts';
 import { integerKeyOf } from '../workload-table.ts';
 import type { TransactionOptions, Workload } from './workload.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { drain } from '../../../runner/run/drain.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
 
 test.each([
   ['on', true],

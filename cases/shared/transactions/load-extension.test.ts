@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { drain } from '../../../runner/run/drain.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
 
 test('a bank whose transfers all fail in an outage goes on until one succeeds', async () => {
   const outage = { nemesis: 'outage', fault: 'kill', target: 'tikv-0', parameters: {} } as const;

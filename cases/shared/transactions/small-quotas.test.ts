@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { drain } from '../../../runner/run/drain.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
 
 async function bank(settings: Settings) {
   const load = { concurrency: 4, transfersPerSecond: 100, runTimeUs: 1_000_000 };

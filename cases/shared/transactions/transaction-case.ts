@@ -2,7 +2,11 @@ import type { HistoryChecker } from '../../../checker/checker.ts';
 import { FINAL_READER } from '../../../checker/progress.ts';
 import { REJECTIONS } from '../../../checker/statements/error-kinds.ts';
 import type { KeyAccess } from '../../../checker/timestamps/transaction.ts';
-import { SETUP, type SetupValue, WorkloadChecker } from '../../../checker/workload-checker.ts';
+import {
+  SETUP,
+  type SetupValue,
+  WorkloadChecker,
+} from '../../../checker/workload/workload-checker.ts';
 import { classifyFailure } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { Case, CaseContext } from '../case.ts';
@@ -11,14 +15,14 @@ import { proveProgress, proveRecovery } from '../client/case-client.ts';
 import { Client, type Ended } from '../client/client.ts';
 import type { Deadline } from '../client/deadline.ts';
 import { ArrivalSchedule, PacedClient, periodOf } from '../client/pacing.ts';
+import { UserSession } from '../client/user-session.ts';
 import {
   COMMITTED,
   giveUp,
   isErrorOf,
   throwIfInvalidStatement,
   UnexpectedAnswer,
-} from '../client/responses.ts';
-import { UserSession } from '../client/user-session.ts';
+} from '../responses.ts';
 import { executeWithRetry } from '../statements/setup.ts';
 import { modeOf } from '../txn-mode.ts';
 import { keysOf, readTableOf } from './case-keys.ts';

@@ -1,5 +1,5 @@
 import type { HistoryChecker } from '../../../checker/checker.ts';
-import type { HistoryHints, WorkloadName } from '../../../checker/workloads.ts';
+import type { HistoryHints, WorkloadName } from '../../../checker/workload/workloads.ts';
 import type { CaseRandom, NamedSession, Operation } from '../case-definition.ts';
 import type { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { SetupStatement } from '../statements/setup.ts';

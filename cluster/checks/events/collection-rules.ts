@@ -7,8 +7,8 @@ import type { Tree } from '../../tikv/columns/tree.ts';
 import type { Engine } from '../../tikv/index.ts';
 import { boundsIn } from '../../tikv/region/snapshot.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
 import { keyPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 
 /** Records that are compared. GC runs every ten minutes, so a round may use ten times as many. */
 const RECORDS_PER_MINUTE = 10_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { throwingAssertions } from '../../../testing/assertions.ts';
+import { throwingAssertions } from '../../../testing/txn/assertions.ts';
 import { type MvccReader, PutWrite, type WriteCursor } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../../mvcc/records.ts';
 import { keySpace, makeKey } from '../../shared/key.ts';

@@ -9,8 +9,8 @@ import type {
 import { Latest } from '../../shared/latest.ts';
 import { MAX_TS, physicalMs } from '../../shared/timestamp.ts';
 import type { Decision } from '../../tikv/index.ts';
+import type { Assertions } from '../assertions.ts';
 import { duration, keyPart, lockPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 import { ConflictRules } from './conflict-rules.ts';
 import { checkGrantedLock } from './granted-locks.ts';

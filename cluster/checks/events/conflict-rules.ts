@@ -6,9 +6,9 @@ import type { Key } from '../../shared/key.ts';
 import { RowTimes } from '../../shared/latest.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import type { Decision } from '../../tikv/index.ts';
+import type { Assertions } from '../assertions.ts';
 import type { Facts } from '../facts.ts';
 import { commitTime, keyPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 
 /** The decisions of a store on prewrites and pessimistic locks: it must detect write conflicts. */

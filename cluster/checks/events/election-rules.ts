@@ -2,8 +2,8 @@ import { cached } from '../../../base/cached.ts';
 import type { InvariantId } from '../../../rules/catalogue/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
 import type { ObservedPeer } from '../../tikv/index.ts';
+import type { Assertions } from '../assertions.ts';
 import type { Facts } from '../facts.ts';
-import type { Assertions } from './assertions.ts';
 
 type Blame = (peer: ObservedPeer, invariant: InvariantId, what: string, facts: Facts) => void;
 

@@ -2,8 +2,8 @@ import { say } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { MAX_TS, physicalMs } from '../../shared/timestamp.ts';
 import type { WriteRequestBody } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
 import { lockPart, newerThan } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 
 /** A lock that a command writes, and the one of the same transaction that it replaces. */
 interface Grant {

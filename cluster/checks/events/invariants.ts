@@ -14,6 +14,7 @@ import type { ClientObserver, MemoryLeak } from '../../tidb/index.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
 import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
+import { type Assertions, endsRun, InvariantError, InvariantsFailed } from '../assertions.ts';
 import { OwnCauses } from '../causes/own-causes.ts';
 import { type Facts, violationFrom } from '../facts.ts';
 import {
@@ -30,7 +31,6 @@ import type { ResponseContext } from '../responses/response-context.ts';
 import { Sampler } from '../responses/sampler.ts';
 import { classOfCommand, StoreResponses } from '../responses/store-responses.ts';
 import type { LoggedRequest, TransactionLog } from '../responses/transaction-log.ts';
-import { type Assertions, endsRun, InvariantError, InvariantsFailed } from './assertions.ts';
 import { CollectionRules } from './collection-rules.ts';
 import { CommandRules } from './command-rules.ts';
 import { LogRules } from './log-rules.ts';

@@ -9,7 +9,7 @@ import type {
   TxnHeartBeatRequest,
 } from '../../mvcc/request.ts';
 import type { PrewriteReply } from '../../tikv/request.ts';
-import { type Effects, firstUnmet, sameValue, type Unmet, unmet } from './effects.ts';
+import { type Effects, firstUnmet, sameValue, type Unmet, unmet } from '../effects.ts';
 
 const LOCK_TYPES = { put: 'put', insert: 'put', delete: 'delete', lock: 'lock' } as const;
 export const WRITE_TYPES = { put: WRITE_PUT, delete: WRITE_DELETE, lock: WRITE_LOCK } as const;

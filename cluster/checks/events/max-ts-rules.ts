@@ -1,9 +1,9 @@
 import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
+import type { Assertions } from '../assertions.ts';
 import type { Facts } from '../facts.ts';
 import { keyPart, newerThan } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 
 /** The timestamps that bound a commit_ts which a store calculates. */
 export interface CommitBounds {

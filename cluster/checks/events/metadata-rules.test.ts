@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { say } from '../../../rules/message.ts';
-import { throwingAssertions } from '../../../testing/assertions.ts';
+import { throwingAssertions } from '../../../testing/txn/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import type { RaftCommand } from '../../tikv/command.ts';

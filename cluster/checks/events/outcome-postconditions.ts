@@ -7,7 +7,7 @@ import type {
 } from '../../mvcc/request.ts';
 import type { Key } from '../../shared/key.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
-import { type Effects, firstUnmet, sameValue, type Unmet, unmet } from './effects.ts';
+import { type Effects, firstUnmet, sameValue, type Unmet, unmet } from '../effects.ts';
 import { describeLock, WRITE_TYPES } from './locking-postconditions.ts';
 
 /** @param isOwner only the transaction's own commit must fail on a key that it has lost */

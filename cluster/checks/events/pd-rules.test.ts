@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { throwingContext } from '../../../testing/assertions.ts';
+import { throwingContext } from '../../../testing/txn/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import { OperatorKind, RegionOperator } from '../../pd/operators/operator.ts';

@@ -5,10 +5,10 @@ import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import type { PdObserver } from '../../pd/observer.ts';
 import { OperatorKind, type RegionOperator } from '../../pd/operators/operator.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
+import type { Assertions } from '../assertions.ts';
 import { duration, older } from '../message-parts.ts';
 import { PdResponses } from '../responses/pd-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
-import type { Assertions } from './assertions.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
 import type { ChangeListener } from './state-change.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { throwingAssertions } from '../../../testing/assertions.ts';
-import { keyOf } from '../../../testing/kv-cluster.ts';
 import { MemoryEngine } from '../../../testing/tikv/memory-engine.ts';
+import { throwingAssertions } from '../../../testing/txn/assertions.ts';
+import { keyOf } from '../../../testing/txn/kv-cluster.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import type { PrewriteRequest } from '../../mvcc/request.ts';
 import { NO_BUGS } from '../../shared/bugs.ts';

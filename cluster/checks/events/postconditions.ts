@@ -8,9 +8,9 @@ import type { Modify, MvccReader } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import type { Decision } from '../../tikv/index.ts';
 import type { WriteRequestBody } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
+import { Effects, firstUnmet, sameValue, transactionOf, type Unmet, unmet } from '../effects.ts';
 import { keyPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
-import { Effects, firstUnmet, sameValue, transactionOf, type Unmet, unmet } from './effects.ts';
 import {
   checkExtended,
   checkLocked,

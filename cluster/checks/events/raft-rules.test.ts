@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { throwingAssertions } from '../../../testing/assertions.ts';
+import { throwingAssertions } from '../../../testing/txn/assertions.ts';
 import { draft, type MessageKind, type RaftMessage } from '../../raft/message.ts';
 import type { ObservedPeer, RaftStatus } from '../../tikv/index.ts';
 import { RaftRules } from './raft-rules.ts';

@@ -5,9 +5,9 @@ import { type Message, say } from '../../../rules/message.ts';
 import type { RaftMessage } from '../../raft/index.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../../tikv/index.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
 import type { Facts } from '../facts.ts';
 import { duration } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 import { ElectionRules } from './election-rules.ts';
 import type { ChangeListener } from './state-change.ts';
 

@@ -5,9 +5,9 @@ import { type Key, type KeySpace, makeKey } from '../../shared/key.ts';
 import { RowTimes } from '../../shared/latest.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
 import { decodeBound } from '../../tikv/columns/bound.ts';
+import type { Assertions } from '../assertions.ts';
 import type { Facts } from '../facts.ts';
 import { keyPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 
 /** Changes remembered per region, to check reads on lagging replicas. */
 const CHANGES_KEPT = 256;

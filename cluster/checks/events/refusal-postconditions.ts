@@ -1,7 +1,7 @@
 /** An error must have its cause in the state of its key, or it aborts a transaction needlessly. */
 import type { KeyError } from '../../mvcc/request.ts';
 import type { Decision } from '../../tikv/index.ts';
-import { type Effects, type Unmet, unmet } from './effects.ts';
+import { type Effects, type Unmet, unmet } from '../effects.ts';
 
 export function checkRefusal(
   effects: Effects,

@@ -1,10 +1,10 @@
 import { say } from '../../../rules/message.ts';
 import type { Decision } from '../../tikv/index.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
+import { transactionOf } from '../effects.ts';
 import { keyPart } from '../message-parts.ts';
 import { contains, isOlder, overlaps } from '../region-predicates.ts';
-import type { Assertions } from './assertions.ts';
-import { transactionOf } from './effects.ts';
 
 /** The step that gave a region its new epoch. */
 export type RegionChange = 'a split' | 'a merge' | 'a membership change';

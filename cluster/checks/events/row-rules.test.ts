@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { throwingAssertions } from '../../../testing/assertions.ts';
+import { throwingAssertions } from '../../../testing/txn/assertions.ts';
 import { type Modify, PutWrite } from '../../mvcc/engine.ts';
 import {
   type Lock,

@@ -5,9 +5,9 @@ import type { Key } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 import { Latest } from '../../shared/latest.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
 import { keyPart, older } from '../message-parts.ts';
 import { contains } from '../region-predicates.ts';
-import type { Assertions } from './assertions.ts';
 
 const ROLLBACKS_KEPT = 20_000;
 

@@ -2,10 +2,10 @@ import { guardMethods } from '../../../rules/guard.ts';
 import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { RegionInfo, RegionRange, WriteRequestBody } from '../../tikv/request.ts';
+import type { Assertions } from '../assertions.ts';
+import { transactionOf } from '../effects.ts';
 import { duration, lockPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
-import { transactionOf } from './effects.ts';
 import { ScannedLocks } from './scanned-locks.ts';
 
 /** GC may overtake an older transaction, if its node has stopped reporting it. */

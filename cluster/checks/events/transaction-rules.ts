@@ -3,8 +3,8 @@ import type { Modify } from '../../mvcc/engine.ts';
 import { WRITE_ROLLBACK, type WriteRecord } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
+import type { Assertions } from '../assertions.ts';
 import { commitTime, keyPart, older } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 
 /** Outcome of a transaction. */
 export type TransactionOutcome = 'committed' | 'rolled back';

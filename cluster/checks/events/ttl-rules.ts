@@ -1,8 +1,8 @@
 import { say, txn } from '../../../rules/message.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
+import type { Assertions } from '../assertions.ts';
 import { duration } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 
 /** The TTL that may remain when it is requested: 20 s and a margin. */

@@ -2,9 +2,9 @@ import { say, txn } from '../../../rules/message.ts';
 import type { Mutation } from '../../mvcc/request.ts';
 import type { Key } from '../../shared/key.ts';
 import type { Decision } from '../../tikv/index.ts';
+import type { Assertions } from '../assertions.ts';
+import { Effects, sameValue } from '../effects.ts';
 import { keyPart } from '../message-parts.ts';
-import type { Assertions } from './assertions.ts';
-import { Effects, sameValue } from './effects.ts';
 
 /**
  * A store checks no conflict on a key that a pessimistic transaction writes without a lock. That is

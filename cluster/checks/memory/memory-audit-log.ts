@@ -13,7 +13,7 @@ import {
   type Holder,
   type Holding,
 } from '../../tidb/index.ts';
-import { endsRun } from '../events/assertions.ts';
+import { endsRun } from '../assertions.ts';
 
 /** The results of the memory audits of all nodes. */
 export class MemoryAuditLog {

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { render } from '../../../rules/render.ts';
 import { drain } from '../../../runner/run/drain.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runInMemory } from '../../../testing/runs/run-in-memory.ts';
 import { type Process, SimWorld, sleep, type Wait } from '../../sim/index.ts';
 import type { KvReply, KvRequest } from '../../tikv/request.ts';
-import { violationIn } from '../events/assertions.ts';
+import { violationIn } from '../assertions.ts';
 import { Invariants } from '../events/invariants.ts';
 import { EventBudget } from './event-budget.ts';
 

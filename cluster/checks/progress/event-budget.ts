@@ -10,7 +10,7 @@ import { guardMethods } from '../../../rules/guard.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { isStackOverflow } from '../../shared/errors.ts';
 import { CHECKPOINT_EVENTS, type FiredEvent, type Watchdog } from '../../sim/index.ts';
-import type { Assertions } from '../events/assertions.ts';
+import type { Assertions } from '../assertions.ts';
 import { duration } from '../message-parts.ts';
 import { type BusyLoop, Loops, RETRY_LIMIT } from './loops.ts';
 import { type NameOf, stepOf } from './steps.ts';

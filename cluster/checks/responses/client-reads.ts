@@ -16,7 +16,7 @@ import type {
   CopRequest,
   KeyRange,
 } from '../../tikv/request.ts';
-import { sameValue } from '../events/effects.ts';
+import { sameValue } from '../effects.ts';
 import { keyPart } from '../message-parts.ts';
 import { coveredBy, joined } from './key-ranges.ts';
 import { describeRow } from './read-specification.ts';

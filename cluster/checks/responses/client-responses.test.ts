@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { throwingContext } from '../../../testing/assertions.ts';
-import { keyOf } from '../../../testing/kv-cluster.ts';
+import { throwingContext } from '../../../testing/txn/assertions.ts';
+import { keyOf } from '../../../testing/txn/kv-cluster.ts';
 import type { PrewriteRequest } from '../../mvcc/request.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import type { ReportedOutcome } from '../../tidb/index.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { KvCluster, keyOf, PD, SPACE } from '../../../testing/kv-cluster.ts';
+import { KvCluster, keyOf, PD, SPACE } from '../../../testing/txn/kv-cluster.ts';
 import { type BugName, bugsNamed } from '../../shared/bugs.ts';
 import { prefixEnd } from '../../shared/key.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { Transaction } from '../../tidb/transaction.ts';
-import { InvariantError } from '../events/assertions.ts';
+import { InvariantError } from '../assertions.ts';
 
 function* write(cluster: KvCluster, ...names: string[]): Wait<void> {
   const txn = yield* cluster.storage.begin(false);

@@ -11,7 +11,7 @@ import type { Leaf } from '../../tikv/columns/leaf.ts';
 import type { Engine } from '../../tikv/index.ts';
 import type { ScanResult } from '../../tikv/reading/coprocessor.ts';
 import type { BatchGetRequest, CopRequest, GetRequest, KeyRange } from '../../tikv/request.ts';
-import { sameValue } from '../events/effects.ts';
+import { sameValue } from '../effects.ts';
 import { coveredBy } from './key-ranges.ts';
 
 /** How a response differs from its specification. */

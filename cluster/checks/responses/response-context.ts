@@ -1,6 +1,6 @@
 import type { Message } from '../../../rules/message.ts';
 import type { Latest } from '../../shared/latest.ts';
-import type { Assertions } from '../events/assertions.ts';
+import type { Assertions } from '../assertions.ts';
 import type { Sampler } from './sampler.ts';
 
 /** The means that the rules on responses share. */

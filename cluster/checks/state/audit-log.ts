@@ -2,7 +2,7 @@ import { AUDIT_RULES, type AuditRuleId, checksIn } from '../../../rules/catalogu
 import type { Collector } from '../../../rules/collector.ts';
 import type { CheckGuard } from '../../../rules/guard.ts';
 import { type Message, say } from '../../../rules/message.ts';
-import { endsRun } from '../events/assertions.ts';
+import { endsRun } from '../assertions.ts';
 import { type Facts, violationFrom } from '../facts.ts';
 import { duration } from '../message-parts.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { KvCluster, keyOf, SPACE } from '../../../testing/kv-cluster.ts';
-import { first, KvTap } from '../../../testing/kv-tap.ts';
+import { KvCluster, keyOf, SPACE } from '../../../testing/txn/kv-cluster.ts';
+import { first, KvTap } from '../../../testing/txn/kv-tap.ts';
 import { prefixEnd } from '../../shared/key.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { ScanCursor, ScanSpec } from '../transaction.ts';

@@ -2,7 +2,7 @@
  * Seeded defects of the coprocessor client. Each case passes without its defect and fails with it.
  */
 import { describe, expect, test } from 'vitest';
-import type { DefectCase } from '../../../testing/defect-case.ts';
+import type { DefectCase } from '../../../testing/defects/defect-case.ts';
 import {
   ANSWER_BYTES,
   rowsOf,

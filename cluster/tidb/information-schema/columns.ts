@@ -2,10 +2,10 @@ import { charsetName, charsetOf } from '../../shared/charsets.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
+import type { DescribedColumn } from '../planner/system-table.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
 import { zoneOf } from '../settings/time-zone.ts';
-import type { DescribedColumn } from '../sql/planner/system-table.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 import { columnsOfTable, shownType } from './described-table.ts';
 

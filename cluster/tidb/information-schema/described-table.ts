@@ -1,6 +1,7 @@
 import { PROFILES, type ProfileName } from '../../shared/profiles.ts';
 import { toSessionZone } from '../executor/expression/dates/zoned.ts';
 import { fromStored, valueText } from '../executor/expression/value.ts';
+import type { DescribedColumn } from '../planner/system-table.ts';
 import {
   type ColumnInfo,
   columnNamed,
@@ -11,7 +12,6 @@ import {
 } from '../schema/catalog.ts';
 import { type SqlType, typeText } from '../schema/catalog-type.ts';
 import type { Zone } from '../settings/time-zone.ts';
-import type { DescribedColumn } from '../sql/planner/system-table.ts';
 
 export interface DescribedKey {
   readonly name: string;

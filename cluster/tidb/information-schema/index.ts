@@ -10,7 +10,7 @@
 import { PROFILE_NAMES } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { DescribedColumn, SystemTable } from '../sql/planner/system-table.ts';
+import type { DescribedColumn, SystemTable } from '../planner/system-table.ts';
 import { COLUMNS, columnRows } from './columns.ts';
 import { defined, type SchemaTable } from './definition.ts';
 import { EMPTY_TABLES } from './empty-tables.ts';

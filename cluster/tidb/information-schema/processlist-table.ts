@@ -1,7 +1,7 @@
 import { formatTime } from '../../shared/log.ts';
 import { LOGICAL_PER_MS, TSO_START_MS } from '../../shared/timestamp.ts';
 import type { SessionActivity } from '../session/session-activity.ts';
-import { sqlDigest } from '../statement/sql-digest.ts';
+import { sqlDigest } from '../sql/sql-digest.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
 /** Current activity of a node's sessions. */

@@ -2,7 +2,7 @@ import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { ExecDetails } from '../memory/exec-details.ts';
-import { sqlDigest } from '../statement/sql-digest.ts';
+import { sqlDigest } from '../sql/sql-digest.ts';
 import type { EndedStatement } from '../statement/statement-history.ts';
 import { defined, namedRow, type SchemaTable } from './definition.ts';
 

@@ -4,8 +4,8 @@ import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { Statement } from '../sql/index.ts';
+import { digestOf, normalizedSql } from '../sql/sql-digest.ts';
 import { namedTables } from '../statement/expensive-query.ts';
-import { digestOf, normalizedSql } from '../statement/sql-digest.ts';
 import type { Measure, StatementSummary, SummaryWindow } from '../statement/statement-history.ts';
 import { dateOf, defined, namedRow, type SchemaTable } from './definition.ts';
 

@@ -6,12 +6,12 @@
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
-import { keyTexts } from '../ddl/duplicate-entry.ts';
 import { encodeBytes, toHex } from '../executor/expression/bytes.ts';
 import type { Value } from '../executor/expression/value.ts';
+import { keyTexts } from '../executor/write/duplicate-entry.ts';
 import type { TidbNode } from '../node.ts';
 import type { SessionActivity } from '../session/session-activity.ts';
-import { normalizedSql, sqlDigest } from '../statement/sql-digest.ts';
+import { normalizedSql, sqlDigest } from '../sql/sql-digest.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
 /** Open transactions of a node's sessions, including autocommit DML. */

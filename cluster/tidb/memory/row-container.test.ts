@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryNode } from '../../../testing/memory-node.ts';
+import { memoryNode } from '../../../testing/sql/memory-node.ts';
 import { newColumn } from '../../shared/columns/column.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
 import { costsAtScale } from '../../shared/costs.ts';

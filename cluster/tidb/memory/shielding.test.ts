@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryNode } from '../../../testing/memory-node.ts';
+import { memoryNode } from '../../../testing/sql/memory-node.ts';
 import type { SqlError } from '../../shared/errors.ts';
 import { formatLogLine } from '../../shared/log.ts';
 import { type Process, SimWorld, sleep, type Wait } from '../../sim/index.ts';

@@ -3,8 +3,8 @@
  * MariaDB, or, for all scripts, the MySQL 8 whose socket `MYSQL_SOCKET` names.
  */
 import { afterAll, beforeAll, describe } from 'vitest';
-import { runGoldenScripts } from '../../../testing/golden-script.ts';
-import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts';
+import { runGoldenScripts } from '../../../testing/golden/golden-script.ts';
+import { type MariaDb, startMariaDb } from '../../../testing/programs/mariadb.ts';
 import { InnodbServer } from '../../../testing/sql/innodb-server.ts';
 import { SessionWorld } from '../../../testing/sql/session-world.ts';
 

@@ -1,6 +1,6 @@
 /** `mysql.system.test.ts` runs the same scripts on a real server. */
 import { describe, expect, test } from 'vitest';
-import { runGoldenScripts } from '../../../testing/golden-script.ts';
+import { runGoldenScripts } from '../../../testing/golden/golden-script.ts';
 import { SessionWorld, simulatedServer } from '../../../testing/sql/session-world.ts';
 import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
 import { ConnectionLost } from '../../shared/errors.ts';

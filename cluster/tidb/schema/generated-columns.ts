@@ -4,7 +4,7 @@ import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import type { ColumnDefinition, Expression } from '../sql/ast/ast.ts';
-import { columnsIn, isQuery, nodesIn } from '../sql/planner/walk.ts';
+import { columnsIn, isQuery, nodesIn } from '../sql/ast/walk.ts';
 import { type ColumnInfo, columnsAt, type ForeignKey } from './catalog.ts';
 
 /** Functions whose result depends on more than the row. */

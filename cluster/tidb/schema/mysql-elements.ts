@@ -4,7 +4,7 @@
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { FulltextDefinition, MysqlCheck, MysqlElement } from '../sql/ast/ast.ts';
-import { columnsIn } from '../sql/planner/walk.ts';
+import { columnsIn } from '../sql/ast/walk.ts';
 import { type CheckConstraint, columnNamed, indexNamed, type TableInfo } from './catalog.ts';
 import { dependsOnlyOnRow } from './generated-columns.ts';
 

@@ -12,6 +12,8 @@ import { errorOf, recoverPanic } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
 import type { MysqlTransaction } from '../mysql/index.ts';
 import type { TidbNode } from '../node.ts';
+import type { Plannable, Planned } from '../planner/index.ts';
+import type { SystemTable } from '../planner/system-table.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
@@ -21,6 +23,7 @@ import { setHinted } from '../settings/hinted-variables.ts';
 import { SessionVariables } from '../settings/session-variables.ts';
 import type { StatementSettings } from '../settings/statement-settings.ts';
 import { itemNode, limitNode, selectNode } from '../sql/ast/nodes.ts';
+import { isQuery } from '../sql/ast/walk.ts';
 import type {
   Begin,
   CachedText,
@@ -29,9 +32,6 @@ import type {
   Statement,
   VariableScope,
 } from '../sql/index.ts';
-import type { Plannable, Planned } from '../sql/planner/index.ts';
-import type { SystemTable } from '../sql/planner/system-table.ts';
-import { isQuery } from '../sql/planner/walk.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
 import type { StatementSource } from '../statement/observer.ts';
 import { isPlannable, PreparedStatements } from '../statement/prepared-statements.ts';

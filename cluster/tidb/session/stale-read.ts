@@ -7,9 +7,9 @@ import { composeTs, physicalMs, TSO_START_MS } from '../../shared/timestamp.ts';
 import type { Wait } from '../../sim/index.ts';
 import { parseDatetime } from '../executor/expression/dates/parse-datetime.ts';
 import type { TidbNode } from '../node.ts';
+import type { Plannable } from '../planner/index.ts';
+import { nodesIn } from '../sql/ast/walk.ts';
 import type { Expression } from '../sql/index.ts';
-import type { Plannable } from '../sql/planner/index.ts';
-import { nodesIn } from '../sql/planner/walk.ts';
 import type { BoundStatement, StatementSession } from './statement-session.ts';
 
 /** Cache of each statement's AS OF clauses; most have none. */

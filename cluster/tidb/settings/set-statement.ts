@@ -3,7 +3,7 @@ import { charsetOf, collationOf, defaultCollation } from '../../shared/charsets.
 import { type Datum, MAX_SIGNED } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
-import { formatDecimal } from '../executor/expression/decimal.ts';
+import { formatDecimal } from '../decimal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { BIGINT, DOUBLE, decimalType, TEXT, UNSIGNED_BIGINT } from '../schema/catalog-type.ts';
 import { wrongCharset } from '../schema/resolve-collation.ts';

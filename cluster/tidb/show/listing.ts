@@ -2,9 +2,9 @@ import type { QueryResult } from '../../shared/session.ts';
 import { compileRegexp, type Regexp } from '../executor/expression/regexp.ts';
 import { toDatum, type Value } from '../executor/expression/value.ts';
 import { systemTable } from '../information-schema/index.ts';
+import type { SystemTable } from '../planner/system-table.ts';
 import { BIGINT, type SqlType, TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
-import type { SystemTable } from '../sql/planner/system-table.ts';
 
 /** Rows of a SHOW before LIKE and WHERE are applied, as an unnamed table. */
 export type Listing = SystemTable;

@@ -5,8 +5,8 @@ import { formatBytes } from '../memory/format-bytes.ts';
 import { sourceOf } from '../memory/stack.ts';
 import type { TidbNode, TidbShared } from '../node.ts';
 import type { SessionActivity } from '../session/session-activity.ts';
+import { nodesIn } from '../sql/ast/walk.ts';
 import type { TableName } from '../sql/index.ts';
-import { nodesIn } from '../sql/planner/walk.ts';
 
 export type Field = readonly [string, string | number];
 

@@ -5,11 +5,11 @@ import type { Wait } from '../../sim/index.ts';
 import { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { ExplainNode } from '../executor/plan.ts';
 import { formatBytes } from '../memory/format-bytes.ts';
+import { ExplainTexts } from '../planner/explain-text.ts';
+import type { Plannable, Planned } from '../planner/index.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { showRows } from '../show/index.ts';
 import type { Explain } from '../sql/index.ts';
-import { ExplainTexts } from '../sql/planner/explain-text.ts';
-import type { Plannable, Planned } from '../sql/planner/index.ts';
 import { isPlannable } from './prepared-statements.ts';
 import { okResult } from './run-statement.ts';
 

@@ -1,7 +1,7 @@
 import type { Parameter } from '../../shared/datum.ts';
 import type { SqlError } from '../../shared/errors.ts';
+import type { Plannable } from '../planner/index.ts';
 import type { LiteralValue } from '../sql/index.ts';
-import type { Plannable } from '../sql/planner/index.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** A statement as its client has sent it. */

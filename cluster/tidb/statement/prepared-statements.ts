@@ -5,8 +5,8 @@ import type { PreparedText } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { SessionView } from '../executor/context.ts';
 import type { TidbNode } from '../node.ts';
+import type { Plannable, Planned } from '../planner/index.ts';
 import type { Deallocate, Execute, Prepare, Statement } from '../sql/index.ts';
-import type { Plannable, Planned } from '../sql/planner/index.ts';
 
 const PLANNABLE: readonly string[] = ['select', 'set-operation', 'insert', 'update', 'delete'];
 

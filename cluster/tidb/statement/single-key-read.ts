@@ -1,6 +1,6 @@
 import { Projection } from '../executor/basic/projection.ts';
 import { PointGet } from '../executor/read/point-get.ts';
-import type { Planned } from '../sql/planner/index.ts';
+import type { Planned } from '../planner/index.ts';
 
 /**
  * Whether a query reads only one key, so that it is consistent without a snapshot. Source: TiDB

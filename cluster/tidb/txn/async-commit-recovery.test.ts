@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { AsyncCommitRecovery } from './async-commit-recovery.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { first, KvTap, type TapRule } from '../../../testing/kv-tap.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
+import { first, KvTap, type TapRule } from '../../../testing/txn/kv-tap.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';
 import { ConnectionLost } from '../../shared/errors.ts';

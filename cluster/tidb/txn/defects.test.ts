@@ -3,9 +3,9 @@
  * passes without its defect and fails with it.
  */
 import { describe, expect, test } from 'vitest';
-import type { DefectCase } from '../../../testing/defect-case.ts';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { KvTap } from '../../../testing/kv-tap.ts';
+import type { DefectCase } from '../../../testing/defects/defect-case.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
+import { KvTap } from '../../../testing/txn/kv-tap.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { KvRequestBody } from '../../tikv/request.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { KvTap } from '../../../testing/kv-tap.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
+import { KvTap } from '../../../testing/txn/kv-tap.ts';
 import { MAX_TS } from '../../mvcc/index.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';
 import type { Wait } from '../../sim/index.ts';

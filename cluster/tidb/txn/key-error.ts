@@ -2,7 +2,7 @@ import { ER } from '../../../base/error-codes.ts';
 import type { KeyError } from '../../mvcc/request.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Key } from '../../shared/key.ts';
-import { duplicateEntry } from '../ddl/duplicate-entry.ts';
+import { duplicateEntry } from '../executor/write/duplicate-entry.ts';
 import { deadlockError, lockTimeoutError } from '../lock-errors.ts';
 
 /** Converts a store's key error to a SQL error. Source: TiDB `store/driver/error`. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keyOf, SPACE } from '../../../testing/kv-cluster.ts';
+import { keyOf, SPACE } from '../../../testing/txn/kv-cluster.ts';
 import { prefixEnd } from '../../shared/key.ts';
 import { TxnMemBuffer } from './mem-buffer.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { first, KvTap, type Reaction } from '../../../testing/kv-tap.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
+import { first, KvTap, type Reaction } from '../../../testing/txn/kv-tap.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { RegionError } from '../../tikv/request.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { first, KvTap, type TapRule } from '../../../testing/kv-tap.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
+import { first, KvTap, type TapRule } from '../../../testing/txn/kv-tap.ts';
 import { PutWrite } from '../../mvcc/engine.ts';
 import { WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
+import { KvCluster, keyOf } from '../../../testing/txn/kv-cluster.ts';
 import type { Bugs } from '../../shared/bugs.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';

@@ -1,6 +1,6 @@
 import { count } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
-import { bytes } from '../../wording.ts';
+import { bytes } from '../../wording/wording.ts';
 
 /** One line of a chart; null where there is nothing to draw. */
 export interface ChartLine {

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { TimeWindow } from '../../drawing/downsample.ts';
-import type { Backdrop } from '../../page-data.ts';
+import type { Backdrop } from '../../drawing/page-data.ts';
 import { useObserved } from '../parts/observable.ts';
 import { IS_DARK } from '../parts/theme.ts';
 import { TimeArea } from '../time/time-area.tsx';

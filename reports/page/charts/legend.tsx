@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { clock } from '../../../base/virtual-time.ts';
 import { faultStrip } from '../../drawing/fault-strip.ts';
-import type { Backdrop } from '../../page-data.ts';
+import type { Backdrop } from '../../drawing/page-data.ts';
 import { useObserved } from '../parts/observable.ts';
 import type { View } from '../time/view.ts';
 import { type ChartSpec, FORMATTERS } from './chart-spec.ts';

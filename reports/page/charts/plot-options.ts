@@ -2,7 +2,7 @@
 import uPlot from 'uplot';
 import { faultStrip } from '../../drawing/fault-strip.ts';
 import { tickLabels, ticksUs } from '../../drawing/lanes.ts';
-import type { Backdrop } from '../../page-data.ts';
+import type { Backdrop } from '../../drawing/page-data.ts';
 import { colour } from '../parts/theme.ts';
 import { GUTTER, RIGHT_EDGE, TICK_GAP } from '../time/time-area.tsx';
 import {

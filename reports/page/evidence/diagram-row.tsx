@@ -3,7 +3,7 @@ import { count } from '../../../base/counted.ts';
 import { clockMs } from '../../../base/virtual-time.ts';
 import { briefRequest, isArrow, type SequenceRow } from '../../drawing/sequence-rows.ts';
 import type { SequenceLane, SequenceNote } from '../../model/sequence.ts';
-import { short } from '../../wording.ts';
+import { short } from '../../wording/wording.ts';
 import { share } from '../parts/share.ts';
 import { colourOf, TransactionTag } from './transaction-tag.tsx';
 

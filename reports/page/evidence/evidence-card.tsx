@@ -2,12 +2,12 @@ import type { JSX } from 'preact';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { hasTimestampLine } from '../../drawing/timestamp-line.ts';
 import type { RowsAsRead } from '../../model/retraced.ts';
-import { ruledOut, whereToLook } from '../../ruled-out.ts';
+import { ruledOut, whereToLook } from '../../summary/ruled-out.ts';
 import { COMPONENT_NAMES } from '../../text/evidence-text.ts';
-import { short } from '../../wording.ts';
+import { short } from '../../wording/wording.ts';
+import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
-import type { Run } from '../run/run.ts';
 import { colourOf } from './transaction-tag.tsx';
 
 /** The facts of the violation: expected and observed, where, and which transactions. */

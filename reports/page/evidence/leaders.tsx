@@ -3,9 +3,9 @@ import { useMemo } from 'preact/hooks';
 import { drawScene } from '../../drawing/timeline-lanes.ts';
 import type { Scene, SceneStep } from '../../model/run-report.ts';
 import { Timeline } from '../charts/timeline.tsx';
+import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
-import type { Run } from '../run/run.ts';
 import { TimeLink } from '../time/time-link.tsx';
 import { View } from '../time/view.ts';
 

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { clockMs, span } from '../../../base/virtual-time.ts';
-import type { PageOperation } from '../../page-data.ts';
+import type { PageOperation } from '../../drawing/page-data.ts';
+import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { share } from '../parts/share.ts';
 import { type Columns, Table } from '../parts/table.tsx';
-import type { Run } from '../run/run.ts';
 import { TimeLink } from '../time/time-link.tsx';
 
 /**

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { panickedStatement } from '../../panics.ts';
+import { panickedStatement } from '../../wording/panics.ts';
 import { MemoryCloseUp } from '../memory/memory-close-up.tsx';
 import { Panics } from '../memory/panics.tsx';
-import type { Run } from '../run/run.ts';
+import type { Run } from '../open-run.ts';
 import { AccountEntries } from './account-entries.tsx';
 import { LastOutput } from './last-output.tsx';
 import { Leaders } from './leaders.tsx';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { count, counted } from '../../../base/counted.ts';
 import type { DifferingRow, DifferingRows } from '../../../rules/evidence.ts';
-import { asSentence } from '../../wording.ts';
+import { asSentence } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { clockMs } from '../../../base/virtual-time.ts';
 import type { Retraced } from '../../model/retraced.ts';
-import { short } from '../../wording.ts';
+import { short } from '../../wording/wording.ts';
 
 interface RowStatesProps extends Retraced {
   readonly atUs: number;

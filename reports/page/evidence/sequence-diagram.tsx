@@ -3,10 +3,10 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { Sequence } from '../../model/sequence.ts';
+import { momentOf, type Run, rowAt } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { momentOf, type Run, rowAt } from '../run/run.ts';
 import { DiagramRow } from './diagram-row.tsx';
 
 /** A longer diagram may have to be scrolled. */

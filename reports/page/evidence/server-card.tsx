@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { hasTimestampLine } from '../../drawing/timestamp-line.ts';
-import { type EvidenceTable, evidenceTables } from '../../server-evidence.ts';
+import { type EvidenceTable, evidenceTables } from '../../wording/server-evidence.ts';
 import { Card } from '../parts/card.tsx';
 import { FileLink } from '../parts/file-link.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';

@@ -2,12 +2,12 @@ import type { ComponentChildren, JSX } from 'preact';
 import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { RetracedStep } from '../../model/retraced.ts';
 import type { SequenceNote } from '../../model/sequence.ts';
-import { short } from '../../wording.ts';
+import { short } from '../../wording/wording.ts';
+import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
-import type { Run } from '../run/run.ts';
 
 /** The transactions of the failure in full. Pressing a statement moves the cursor to its end. */
 export function Statements({ report, view, rows }: Run): JSX.Element | null {

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { WaitLink } from '../../../rules/evidence.ts';
-import { short } from '../../wording.ts';
+import { short } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { View } from '../time/view.ts';

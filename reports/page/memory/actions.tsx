@@ -3,8 +3,8 @@ import type { ComponentChildren, JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { QuotaAction } from '../../model/memory-report.ts';
 import type { RunSummary } from '../../model/run-summary.ts';
-import { actionCounts, PANIC } from '../../panics.ts';
-import { bytes } from '../../wording.ts';
+import { actionCounts, PANIC } from '../../wording/panics.ts';
+import { bytes } from '../../wording/wording.ts';
 
 interface ActionLook {
   /** Actions with the same effect share an entry in a legend. */

@@ -4,8 +4,8 @@ import { levelRows } from '../../drawing/downsample.ts';
 import { memoryGrowth } from '../../drawing/memory-growth.ts';
 import type { MemoryReport, QuotaAction } from '../../model/memory-report.ts';
 import type { VerificationUsage } from '../../model/real-cluster.ts';
-import { PANIC } from '../../panics.ts';
-import { bytes } from '../../wording.ts';
+import { PANIC } from '../../wording/panics.ts';
+import { bytes } from '../../wording/wording.ts';
 import type { ChartLine, ChartMarks, ChartSpec } from '../charts/chart-spec.ts';
 import { lookOf } from './actions.tsx';
 

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count } from '../../../base/counted.ts';
-import { bytes } from '../../wording.ts';
+import { bytes } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
+import type { Run } from '../open-run.ts';
 import { Section } from '../parts/section.tsx';
-import type { Run } from '../run/run.ts';
 import { countedActions } from './actions.tsx';
 import { bytesChart, provokedChart, withoutProvoked } from './memory-charts.ts';
 import { MemoryCloseUp } from './memory-close-up.tsx';

@@ -2,8 +2,8 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { clockMs } from '../../../base/virtual-time.ts';
 import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
-import { PANIC } from '../../panics.ts';
-import { bytes } from '../../wording.ts';
+import { PANIC } from '../../wording/panics.ts';
+import { bytes } from '../../wording/wording.ts';
 import { useWidth } from '../parts/use-width.ts';
 import { lookOf } from './actions.tsx';
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { TrackedBytes } from '../../model/memory-report.ts';
-import { bytes } from '../../wording.ts';
+import { bytes } from '../../wording/wording.ts';
 import { share } from '../parts/share.ts';
 import { type Columns, Table } from '../parts/table.tsx';
 

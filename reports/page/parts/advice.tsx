@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { entryLines, howToAccept, WAVETANK_DEFECT } from '../../expected.ts';
 import type { FailureAdvice } from '../../model/run-summary.ts';
+import { entryLines, howToAccept, WAVETANK_DEFECT } from '../../wording/expected.ts';
 import { ScrollBox } from './scroll-box.tsx';
 
 /** Whose defect a failure is, and the lines that accept it. `subject` is for screen readers. */

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { VerdictKind } from '../../../checker/checker.ts';
-import { signed } from '../../wording.ts';
+import { signed } from '../../wording/wording.ts';
 
 interface BadgeProps {
   readonly id?: string;

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { VerdictKind } from '../../../checker/checker.ts';
-import { asSentence } from '../../wording.ts';
+import { asSentence } from '../../wording/wording.ts';
 import { Badge } from './badge.tsx';
 import { ShortText } from './short-text.tsx';
 

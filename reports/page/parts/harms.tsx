@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { describeExtent, evidenceOfHarm } from '../../failures/describe.ts';
 import type { FailureGroup } from '../../model/failure-group.ts';
-import { asSentence, short } from '../../wording.ts';
+import { asSentence, short } from '../../wording/wording.ts';
 
 interface HarmsProps {
   readonly failure: FailureGroup;

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { isRecoveredPanic } from '../../recovered-panic.ts';
+import { isRecoveredPanic } from '../../wording/recovered-panic.ts';
 
 /** The time and level of TiDB's unified log format. */
 const PREFIX = /^\[\d{4}\/\d\d\/\d\d [^\]]+\] \[([A-Z]+)\] /;

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import type { ResultRow } from '../../../checker/run-check.ts';
-import { signed, VERDICT_SIGN } from '../../wording.ts';
+import type { ResultRow } from '../../../checker/rows/run-check.ts';
+import { signed, VERDICT_SIGN } from '../../wording/wording.ts';
 import { type Term, Terms } from './terms.tsx';
 
 /** The rows of a result, with their details. The verdict that opens a row has its colour. */

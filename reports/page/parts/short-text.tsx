@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { LONG_NUMBERS, short } from '../../wording.ts';
+import { LONG_NUMBERS, short } from '../../wording/wording.ts';
 import { CopyButton } from './copy-button.tsx';
 
 /** A timestamp or an id, abbreviated by {@link short}. A click copies it in full. */

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { VerdictKind } from '../../../checker/checker.ts';
-import { signed } from '../../wording.ts';
+import { signed } from '../../wording/wording.ts';
 
 const VERDICTS: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Execution } from '../../../checker/contract/execution.ts';
-import { labelOf, peakOf, summaryOf } from '../../quota-table.ts';
-import { bytes } from '../../wording.ts';
+import { labelOf, peakOf, summaryOf } from '../../wording/quota-table.ts';
+import { bytes } from '../../wording/wording.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 
 const PLOT = { left: 64, top: 10, height: 200, step: 72, bar: 24 } as const;

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { TargetSweep } from '../../model/quota-sweep.ts';
-import { conclusionsOf, labelOf, quotaRows, summaryOf } from '../../quota-table.ts';
+import { conclusionsOf, labelOf, quotaRows, summaryOf } from '../../wording/quota-table.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
-import { examinedBy } from '../../check-counts.ts';
-import { type CheckRow, checkGroups } from '../../check-groups.ts';
 import type { QuotaReport, TargetSweep } from '../../model/quota-sweep.ts';
+import { examinedBy } from '../../summary/check-counts.ts';
+import { type CheckRow, checkGroups } from '../../summary/check-groups.ts';
 import { Badge } from '../parts/badge.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Reproduction } from '../../model/reproduction.ts';
-import { formatLineRun, logNotes, logTable } from '../../reproduction-outcome.ts';
+import { formatLineRun, logNotes, logTable } from '../../wording/reproduction-outcome.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
 import { Table, textColumns } from '../parts/table.tsx';

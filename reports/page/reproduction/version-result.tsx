@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { clockMs } from '../../../base/virtual-time.ts';
+import type { ReproductionPicture } from '../../drawing/page-data.ts';
 import type { ColumnResult } from '../../model/reproduction.ts';
-import type { ReproductionPicture } from '../../page-data.ts';
-import { describePanics } from '../../panics.ts';
-import { bytes } from '../../wording.ts';
+import { describePanics } from '../../wording/panics.ts';
+import { bytes } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { bytesChart } from '../memory/memory-charts.ts';
 import { Badge } from '../parts/badge.tsx';

@@ -2,16 +2,16 @@ import type { ComponentChildren, JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import { clock, clockMs, span } from '../../../base/virtual-time.ts';
 import { endOf } from '../../drawing/sequence-rows.ts';
-import { faultInWords } from '../../fault-words.ts';
-import type { Moment } from '../../moment-link.ts';
-import { describeSides } from '../../text/plan-outcome.ts';
+import type { Moment } from '../../html/moment-link.ts';
+import { faultInWords } from '../../wording/fault-words.ts';
+import { describeSides } from '../../wording/plan-outcome.ts';
 import { EventDetails } from '../evidence/event-details.tsx';
 import { RowStates } from '../evidence/row-states.tsx';
 import { describeAction } from '../memory/actions.tsx';
+import { type Run, rowAt } from '../open-run.ts';
 import { LogText } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { type Run, rowAt } from './run.ts';
 import { step } from './run-shortcuts.ts';
 
 /** Events and log lines that are older than this say nothing about the moment; µs. */

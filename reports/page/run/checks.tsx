@@ -1,15 +1,15 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import type { RuleCounts } from '../../../rules/collector.ts';
-import { checkCounts, examinedBy } from '../../check-counts.ts';
-import { type CheckRow, checkGroups } from '../../check-groups.ts';
-import { describeExpected } from '../../expected.ts';
-import { describeCounts } from '../../rule-counts.ts';
-import { asSentence, short } from '../../wording.ts';
+import { checkCounts, examinedBy } from '../../summary/check-counts.ts';
+import { type CheckRow, checkGroups } from '../../summary/check-groups.ts';
+import { describeCounts } from '../../summary/rule-counts.ts';
+import { describeExpected } from '../../wording/expected.ts';
+import { asSentence, short } from '../../wording/wording.ts';
+import type { Run } from '../open-run.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Section } from '../parts/section.tsx';
 import { TimeLink } from '../time/time-link.tsx';
-import type { Run } from './run.ts';
 
 /** Every check with its rule and the cases that it examined, and what no check covers. */
 export function Checks(run: Run): JSX.Element {

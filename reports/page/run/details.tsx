@@ -1,13 +1,13 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
-import { describeLeaderWaits, describeTsoOutages } from '../../recovery.ts';
-import { wordingOf } from '../../target-wording.ts';
-import { bytes, verificationRows } from '../../wording.ts';
+import { describeLeaderWaits, describeTsoOutages } from '../../wording/recovery.ts';
+import { wordingOf } from '../../wording/target-wording.ts';
+import { bytes, verificationRows } from '../../wording/wording.ts';
+import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { Files } from './files.tsx';
-import type { Run } from './run.ts';
 
 type Report = Run['report'];
 

@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
 import { count, counted } from '../../../base/counted.ts';
-import { short } from '../../wording.ts';
+import { short } from '../../wording/wording.ts';
+import type { Run } from '../open-run.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
-import type { Run } from './run.ts';
 
 /** The failed requests that have no known cause, and those that a fault explains. */
 export function Errors({ report, view }: Run): JSX.Element | null {

@@ -3,23 +3,23 @@ import { useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clock, span } from '../../../base/virtual-time.ts';
 import { countOthers } from '../../../checker/rows/faults.ts';
-import type { FaultRecord } from '../../../nemesis/fault.ts';
-import { countsAsFault } from '../../../nemesis/fault-kinds.ts';
-import { describeFault } from '../../fault-words.ts';
+import type { FaultRecord } from '../../../nemesis/faults/fault.ts';
+import { countsAsFault } from '../../../nemesis/faults/fault-kinds.ts';
+import { describeFault } from '../../wording/fault-words.ts';
 import {
   describeSides,
   faultOf,
   joinPlan,
   type PlanOutcome,
   rowsAround,
-} from '../../text/plan-outcome.ts';
+} from '../../wording/plan-outcome.ts';
+import type { Run } from '../open-run.ts';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
 import { goToSection } from '../parts/sections.ts';
 import { type Columns, Table } from '../parts/table.tsx';
 import type { View } from '../time/view.ts';
-import type { Run } from './run.ts';
 
 /** Rows shown initially. A day has hundreds of faults, and few of them matter. */
 const ROWS_SHOWN = 100;

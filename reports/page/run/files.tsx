@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { RunFiles } from '../../page-data.ts';
+import type { RunFiles } from '../../drawing/page-data.ts';
 import { Card } from '../parts/card.tsx';
 import { FileLink } from '../parts/file-link.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';

@@ -3,17 +3,17 @@ import { useMemo } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clock } from '../../../base/virtual-time.ts';
 import { describeOutcomes } from '../../../checker/quota/breach-counts.ts';
-import { examinedBy, hasPassed } from '../../check-counts.ts';
-import { describeBreaches } from '../../coverage.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
 import type { MemoryReport } from '../../model/memory-report.ts';
-import { hasMetKnownPanic } from '../../panics.ts';
-import { rowsOfRun } from '../../run-rows.ts';
+import { examinedBy, hasPassed } from '../../summary/check-counts.ts';
+import { describeBreaches } from '../../summary/coverage.ts';
+import { rowsOfRun } from '../../summary/run-rows.ts';
+import { hasMetKnownPanic } from '../../wording/panics.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
 import { shareOfQuotaChart, verificationChart, withoutProvoked } from '../memory/memory-charts.ts';
+import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
-import type { Run } from './run.ts';
 
 const HEIGHT = 190;
 

@@ -2,17 +2,17 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clockMs } from '../../../base/virtual-time.ts';
-import { describeLogExtent } from '../../log-extent.ts';
+import { describeLogExtent } from '../../html/log-extent.ts';
 import type { LogLine } from '../../model/run-report.ts';
-import { isRecoveredPanic, RECOVERED_PANIC } from '../../recovered-panic.ts';
-import { hasWords } from '../../wording.ts';
+import { isRecoveredPanic, RECOVERED_PANIC } from '../../wording/recovered-panic.ts';
+import { hasWords } from '../../wording/wording.ts';
+import type { Run } from '../open-run.ts';
 import { LogText } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { SearchField } from '../parts/search-field.tsx';
 import { Section } from '../parts/section.tsx';
 import { TimeLink } from '../time/time-link.tsx';
-import type { Run } from './run.ts';
 
 /** Only the lines near the cursor are rendered: a page of them, and a margin on each side. */
 const PAGE = 80;

@@ -2,12 +2,12 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { commitLines, type SampledLine, storeLines } from '../../drawing/cluster-series.ts';
 import type { ClusterSample } from '../../model/real-cluster.ts';
-import { clusterFacts } from '../../real-cluster.ts';
+import { clusterFacts } from '../../wording/real-cluster.ts';
 import { Chart } from '../charts/chart.tsx';
 import { type ChartSpec, inColours } from '../charts/chart-spec.ts';
 import { verificationChart } from '../memory/memory-charts.ts';
+import type { Run } from '../open-run.ts';
 import { Section } from '../parts/section.tsx';
-import type { Run } from './run.ts';
 
 export function hasClusterSection({ summary, realCluster }: Run['report']): boolean {
   return clusterFacts(summary.servers).length > 0 || Boolean(realCluster?.verifications.length);

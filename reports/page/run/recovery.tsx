@@ -3,12 +3,12 @@ import { counted } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { LoadFigures, RecoveryPeriod } from '../../../checker/recovery/summary.ts';
+import type { Run } from '../open-run.ts';
 import { DOWNTIME_HINT, DowntimeTable } from '../parts/downtime-table.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
-import type { Run } from './run.ts';
 
 const STYLES = { recovered: '', collapsed: 'invalid', 'not checked': 'unknown' };
 

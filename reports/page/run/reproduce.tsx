@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
+import type { Run } from '../open-run.ts';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { Rerun } from './rerun.tsx';
-import type { Run } from './run.ts';
 import { Smallest } from './smallest.tsx';
 
 /** The ways to run it again: in a shell, shrunk, and in this page. */

@@ -6,10 +6,10 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { clock, clockMs } from '../../../base/virtual-time.ts';
-import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
+import type { PageData } from '../../drawing/page-data.ts';
 import type { Attempt, AttemptMessage, AttemptResult } from '../../model/attempt.ts';
-import type { PageData } from '../../page-data.ts';
-import { signed } from '../../wording.ts';
+import { signed } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { unpack } from '../parts/mount.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';

@@ -2,15 +2,15 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { groupBy } from '../../../base/group-by.ts';
 import type { ServerGrowth, ServerResource } from '../../../rules/growth.ts';
-import { growthLine, isLeakCheck } from '../../growth-lines.ts';
 import type { ResourceSample } from '../../model/real-cluster.ts';
-import { asSentence } from '../../wording.ts';
+import { growthLine, isLeakCheck } from '../../wording/growth-lines.ts';
+import { asSentence } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { type ChartSpec, inColours } from '../charts/chart-spec.ts';
+import type { Run } from '../open-run.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
 import { View } from '../time/view.ts';
-import type { Run } from './run.ts';
 
 const TITLES: Readonly<Record<ServerResource, string>> = {
   goroutines: 'Goroutines',

@@ -1,7 +1,7 @@
-import type { Moment } from '../../moment-link.ts';
+import type { Moment } from '../../html/moment-link.ts';
+import { goToFailure, momentOf, type Run, rowAt } from '../open-run.ts';
 import { goToSection } from '../parts/sections.ts';
 import type { Shortcut } from '../parts/shortcuts.tsx';
-import { goToFailure, momentOf, type Run, rowAt } from './run.ts';
 
 /** The keys of a run's page. */
 export function shortcutsOf(run: Run): Shortcut[] {

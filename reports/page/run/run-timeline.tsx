@@ -3,9 +3,9 @@ import { useMemo } from 'preact/hooks';
 import { toLanes } from '../../drawing/timeline-lanes.ts';
 import { OperationCharts } from '../charts/operation-charts.tsx';
 import { Timeline } from '../charts/timeline.tsx';
+import type { Run } from '../open-run.ts';
 import { Section } from '../parts/section.tsx';
 import { ZoomButtons } from '../time/zoom-buttons.tsx';
-import type { Run } from './run.ts';
 
 /** The nodes and their faults, above the throughput and latency of the clients. */
 export function RunTimeline(run: Run): JSX.Element {

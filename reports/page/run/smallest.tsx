@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import type { ShrunkRun } from '../../drawing/page-data.ts';
 import { shrunkLanes, shrunkTimelineEndUs } from '../../drawing/timeline-lanes.ts';
-import type { ShrunkRun } from '../../page-data.ts';
 import { explainShrunk, formatRunSize } from '../../text/shrink-text.ts';
 import { Timeline } from '../charts/timeline.tsx';
 import { Card } from '../parts/card.tsx';

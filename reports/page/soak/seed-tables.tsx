@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { PageCase, PageSeed, SoakPageData } from '../../model/soak-page.ts';
-import { hasWords } from '../../wording.ts';
+import { hasWords } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { SearchField } from '../parts/search-field.tsx';

@@ -1,5 +1,5 @@
 /** Keeps the page's address and its view in step, so that the address is a link to the moment. */
-import { formatPlace, parsePlace } from '../../moment-link.ts';
+import { formatPlace, parsePlace } from '../../html/moment-link.ts';
 import { CURRENT_SECTION, goToSection } from '../parts/sections.ts';
 import type { View } from './view.ts';
 

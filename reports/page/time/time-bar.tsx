@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { clock, clockMs } from '../../../base/virtual-time.ts';
 import { faultStrip } from '../../drawing/fault-strip.ts';
-import type { Backdrop } from '../../page-data.ts';
+import type { Backdrop } from '../../drawing/page-data.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { share } from '../parts/share.ts';

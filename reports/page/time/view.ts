@@ -1,5 +1,5 @@
 import type { TimeWindow } from '../../drawing/downsample.ts';
-import type { Moment } from '../../moment-link.ts';
+import type { Moment } from '../../html/moment-link.ts';
 import { Observable } from '../parts/observable.ts';
 
 /** Shortest time range that can be shown, µs. */

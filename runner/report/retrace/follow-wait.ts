@@ -7,7 +7,7 @@ import { blockingLockOf, isResolving, subjectOf } from '../../../cluster/inspect
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Lock } from '../../../cluster/mvcc/records.ts';
 import { virtualUs } from '../../../cluster/shared/timestamp.ts';
-import { shortened } from '../../../reports/text/terminal.ts';
+import { shortened } from '../../../reports/terminal/terminal.ts';
 import type { WaitLink } from '../../../rules/evidence.ts';
 import type { TracedCause } from './diagnosis.ts';
 import type { OperationTrace } from './recorder.ts';

@@ -6,7 +6,7 @@ import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traff
 import type { Truth } from '../../../cluster/inspect/truth.ts';
 import { renderJunit } from '../../../reports/ci/junit.ts';
 import { renderText } from '../../../reports/text/text.ts';
-import { reportInMemory, retracedInMemory } from '../../../testing/failure-in-memory.ts';
+import { reportInMemory, retracedInMemory } from '../../../testing/runs/failure-in-memory.ts';
 import { drain } from '../../run/drain.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import { composeSteps } from './compose-steps.ts';

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { logUniform } from '../../../nemesis/round.ts';
+import { logUniform } from '../../../nemesis/plan/round.ts';
 import type { Generated, Streams } from './draws.ts';
 
 /** A stale read looks 5 s back and may take longer than that, and GC does not wait for it. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { TXN_STYLES } from '../../../cases/shared/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
-import type { Template } from '../../../nemesis/fault.ts';
-import { neverRan } from '../../../reports/run-warnings.ts';
+import type { Template } from '../../../nemesis/faults/fault.ts';
+import { neverRan } from '../../../reports/summary/run-warnings.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from '../soak-dimensions.ts';
 import type { SoakReport } from '../soak-report.ts';

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { TIMERS_US } from '../../../nemesis/long-waits.ts';
-import { logUniform } from '../../../nemesis/round.ts';
+import { logUniform } from '../../../nemesis/plan/round.ts';
 import { targetOf } from '../../settings/target.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';

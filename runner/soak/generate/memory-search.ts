@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { logUniform } from '../../../nemesis/round.ts';
+import { logUniform } from '../../../nemesis/plan/round.ts';
 import { pick } from '../swarm.ts';
 import type { Generated, Streams } from './draws.ts';
 

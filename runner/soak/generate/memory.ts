@@ -1,7 +1,7 @@
 import { cancelsWithoutPanic } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
-import { logUniform } from '../../../nemesis/round.ts';
+import { logUniform } from '../../../nemesis/plan/round.ts';
 import { hasSetting } from '../../settings/options.ts';
 import type { SettingName, Settings } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { CASES } from '../../../cases/index.ts';
+import { withLocalLoad } from '../../../extensions/servers/soak/local-load.ts';
 import { ALL_CASES } from '../all-cases.ts';
 import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
 import { LOCAL_RUNS } from '../swarm-run-time.ts';
-import { withLocalLoad } from './local-load.ts';
 import { caseOfSeed, withSearchFirst } from './rotation.ts';
 
 const LOCAL = { target: 'local' };

@@ -1,7 +1,7 @@
 import { VERDICT, type VerdictRecord } from '../../../checker/application/records.ts';
 import { EXECUTION, type ExecutionRecord } from '../../../checker/contract/execution.ts';
+import { SKIPPED } from '../../../checker/contract/search-log.ts';
 import type { Op } from '../../../checker/history.ts';
-import { SKIPPED } from '../../../checker/memory/search-log.ts';
 
 export function upgradedOp(op: Op): Op {
   if (op.f === VERDICT) return withMessage(op);

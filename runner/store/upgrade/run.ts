@@ -11,17 +11,17 @@
  */
 
 import { capabilitiesOf } from '../../../cases/index.ts';
-import { textOfRule } from '../../../checker/catalogue.ts';
 import { compose } from '../../../checker/checker.ts';
+import { textOfRule } from '../../../checker/rows/catalogue.ts';
 import { countOthers } from '../../../checker/rows/faults.ts';
 import type { QuotaReport } from '../../../reports/model/quota-sweep.ts';
 import type { RunReport, Versions } from '../../../reports/model/run-report.ts';
 import type { RunSummary, SummaryCheck } from '../../../reports/model/run-summary.ts';
-import { withVerdictCounts } from '../../../reports/result-counters.ts';
+import { withVerdictCounts } from '../../../reports/summary/result-counters.ts';
 import type { CaseOverrides, RunOptions } from '../../settings/options.ts';
 import { targetOf } from '../../settings/target.ts';
+import { type CheckedRun, violationsOfRun, withTracedCause } from '../../signatures/violations.ts';
 import { acceptableOf } from '../acceptable.ts';
-import { type CheckedRun, violationsOfRun, withTracedCause } from '../signatures/violations.ts';
 import { countersIn } from './counters.ts';
 import { upgradedFinding } from './finding.ts';
 

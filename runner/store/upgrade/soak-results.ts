@@ -6,8 +6,8 @@ import type { ResultCounters } from '../../../reports/model/result-counters.ts';
 import type { FailureAdvice } from '../../../reports/model/run-summary.ts';
 import { harmsData } from '../../../rules/harm.ts';
 import type { Violation } from '../../../rules/violation.ts';
+import { withoutVerdict } from '../../signatures/violations.ts';
 import { acceptableOf } from '../acceptable.ts';
-import { withoutVerdict } from '../signatures/violations.ts';
 import { countersIn, withRowCounts } from './counters.ts';
 import { expectedViolationsIn, type StoredFailure, violationsIn } from './violations.ts';
 

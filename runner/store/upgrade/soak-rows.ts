@@ -1,7 +1,7 @@
 /** What the rows and the first line of a soak need, for a summary before 0.9.0. */
 import type { ResultCounters } from '../../../reports/model/result-counters.ts';
-import { hasMetKnownPanic } from '../../../reports/panics.ts';
-import { type RowViolations, violationsByRow } from '../../../reports/result-rows.ts';
+import { type RowViolations, violationsByRow } from '../../../reports/summary/result-rows.ts';
+import { hasMetKnownPanic } from '../../../reports/wording/panics.ts';
 import type { Violation } from '../../../rules/violation.ts';
 
 interface StoredSummary {

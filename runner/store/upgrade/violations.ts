@@ -5,10 +5,10 @@ import type { Headline } from '../../../reports/model/run-summary.ts';
 import { checkOf, isRuleId } from '../../../rules/catalogue/index.ts';
 import { keyOf } from '../../../rules/identity.ts';
 import type { Violation } from '../../../rules/violation.ts';
+import { entryOf, identityInEntry } from '../../signatures/entry.ts';
+import { identify, identityIn } from '../../signatures/signature.ts';
+import { summaryOf, withoutVerdict, withTracedCause } from '../../signatures/violations.ts';
 import type { FurtherFailure } from '../json-fields.ts';
-import { entryOf, identityInEntry } from '../signatures/entry.ts';
-import { identify, identityIn } from '../signatures/signature.ts';
-import { summaryOf, withoutVerdict, withTracedCause } from '../signatures/violations.ts';
 
 /** A seed of a soak, or a group of its failures. */
 export interface StoredFailure {

@@ -5,12 +5,12 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { type MutantRecipe, optionsOf } from '../../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../../commands/mutants/mutant-recipes.ts';
-import { entryLines } from '../../../reports/expected.ts';
+import { entryLines } from '../../../reports/wording/expected.ts';
 import { replayCommand } from '../../../runner/settings/replay-command.ts';
 import { writePlan } from '../../../runner/settings/write-yaml.ts';
 import { SOAK_FILES } from '../../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../../runner/soak/soak-report.ts';
-import { type CommandExit, programIn } from '../../../testing/command-line.ts';
+import { type CommandExit, programIn } from '../../../testing/commands/command-line.ts';
 
 /** Longer recipes would take most of the time, and add no other kind of result. */
 const LONGEST_RECIPE_US = 10 * SECOND_US;

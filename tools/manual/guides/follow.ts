@@ -1,6 +1,6 @@
-import { startExistingMariaDb } from '../../../testing/servers/existing-mariadb.ts';
-import { freePorts } from '../../../testing/servers/free-ports.ts';
-import { systemProgram } from '../../../testing/servers/system-package.ts';
+import { startExistingMariaDb } from '../../../testing/programs/existing-mariadb.ts';
+import { freePorts } from '../../../testing/programs/free-ports.ts';
+import { systemProgram } from '../../../testing/programs/system-package.ts';
 import { type Page, pages } from '../pages.ts';
 import { type OutputComparison, type Pace, shortened } from './shortening.ts';
 import { type CommandStep, stepsOf } from './steps.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { packageRoot } from '../../../package-root.ts';
-import { withPage } from '../../../testing/browser.ts';
+import { withPage } from '../../../testing/programs/browser.ts';
 import type { Followed } from './follow.ts';
 
 interface Picture {

@@ -1,6 +1,6 @@
 import { cached } from '../../../../base/cached.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
-import { ensureCapacity } from '../ensure-capacity.ts';
+import { ensureCapacity } from '../../ensure-capacity.ts';
 
 /** Index directly by code once the dictionary has fewer than this many strings per row. */
 const MAX_SLOTS_PER_ROW = 64;

@@ -1,7 +1,7 @@
 import type { Column, StringColumn } from '../../../shared/columns/column.ts';
 import type { Chunk } from '../../chunk.ts';
+import { ensureCapacity } from '../../ensure-capacity.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import { ensureCapacity } from '../ensure-capacity.ts';
 import { take } from '../rows/columns.ts';
 import { KeyWords, NULL_WORD, WordTable } from '../rows/keys.ts';
 import { keyColumns } from '../rows/sort-keys.ts';

@@ -1,7 +1,7 @@
 import { cached } from '../../../../base/cached.ts';
+import { formatRounded } from '../../explain-duration.ts';
 import type { StatementContext } from '../context.ts';
 import type { Executor } from '../plan.ts';
-import { formatRounded } from './explain-duration.ts';
 
 /** Details that an operator adds to its `execution info`, such as `partial_worker:{…}`. */
 export interface RuntimeDetail {

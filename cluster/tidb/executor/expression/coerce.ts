@@ -3,6 +3,7 @@
 import { ER } from '../../../../base/error-codes.ts';
 import { type Decimal, MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
+import { decimal, decimalToBigInt, formatDecimal, parseDecimal, rescale } from '../../decimal.ts';
 import { DATETIME, DOUBLE, integerRange, type SqlType, TIME } from '../../schema/catalog-type.ts';
 import { toLocal, toUtc, zoneOf } from '../../settings/time-zone.ts';
 import type { StatementContext } from '../context.ts';
@@ -29,7 +30,6 @@ import {
   ZERO_DAYS,
 } from './dates/temporal.ts';
 import { localType, toSessionZone, toStoredZone } from './dates/zoned.ts';
-import { decimal, decimalToBigInt, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { fromJson, toDocument } from './json/json-conversion.ts';
 import { jsonText, storedJson } from './json/json-document.ts';
 import { castReal, type Value, valueText } from './value.ts';

@@ -1,11 +1,11 @@
 import { daysOf } from '../../../shared/calendar.ts';
 import { sortKey } from '../../../shared/collations/sort-key.ts';
 import type { Decimal } from '../../../shared/datum.ts';
+import { compareDecimals } from '../../decimal.ts';
 import type { SqlType, TypeKind } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { type NotNull, toDatetime, toDecimal, toReal, toText, toTime } from './coerce.ts';
 import { DAY_US, datetimeUs, ZERO_DATETIME } from './dates/temporal.ts';
-import { compareDecimals } from './decimal.ts';
 import { readJson } from './json/json-document.ts';
 import { compareJson } from './json/json-order.ts';
 import type { Value } from './value.ts';

@@ -1,5 +1,6 @@
 /** Comparison operators and BETWEEN, with the implicit conversions of their operands. */
 
+import { compareDecimals } from '../../decimal.ts';
 import { BIGINT, DOUBLE, LONGTEXT, type SqlType, TIME } from '../../schema/catalog-type.ts';
 import type { ComparisonOperator } from '../../sql/ast/ast.ts';
 import type { Compiled, StatementContext } from '../context.ts';
@@ -17,7 +18,6 @@ import {
 import { comparisonCollation, inOneCollation } from './collation.ts';
 import { comparePlain, compareStrings, converterTo, orderOf } from './compare.ts';
 import { datetimeDigits, parseDatetime } from './dates/parse-datetime.ts';
-import { compareDecimals } from './decimal.ts';
 import { computed, ofOne } from './expression-constant.ts';
 import { toJson } from './json/json-conversion.ts';
 import { compareJson } from './json/json-order.ts';

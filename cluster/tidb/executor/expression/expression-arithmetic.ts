@@ -4,15 +4,6 @@ import { ER } from '../../../../base/error-codes.ts';
 import { type Decimal, MAX_SIGNED, MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import {
-  BIGINT,
-  DOUBLE,
-  decimalType,
-  type SqlType,
-  UNSIGNED_BIGINT,
-} from '../../schema/catalog-type.ts';
-import type { Compiled, StatementContext } from '../context.ts';
-import { type NotNull, toDecimal, toInteger, toReal } from './coerce.ts';
-import {
   addDecimals,
   decimal,
   divideDecimals,
@@ -21,7 +12,16 @@ import {
   multiplyDecimals,
   powerOfTen,
   subtractDecimals,
-} from './decimal.ts';
+} from '../../decimal.ts';
+import {
+  BIGINT,
+  DOUBLE,
+  decimalType,
+  type SqlType,
+  UNSIGNED_BIGINT,
+} from '../../schema/catalog-type.ts';
+import type { Compiled, StatementContext } from '../context.ts';
+import { type NotNull, toDecimal, toInteger, toReal } from './coerce.ts';
 import { computed, type OfTwo, ofOne } from './expression-constant.ts';
 import { formatReal, type Value } from './value.ts';
 

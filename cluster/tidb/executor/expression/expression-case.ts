@@ -1,6 +1,7 @@
 /** CASE, and the common type of several alternatives. */
 
 import type { Profile } from '../../../shared/profiles.ts';
+import { rescale } from '../../decimal.ts';
 import {
   BIGINT,
   BYTES,
@@ -17,7 +18,6 @@ import type { Compiled, SessionView } from '../context.ts';
 import { cast, isTemporal, operandTruth, toDecimal } from './coerce.ts';
 import { withDerivedCollation } from './collation.ts';
 import { comparison } from './comparison.ts';
-import { rescale } from './decimal.ts';
 import { computed, constant, ofOne } from './expression-constant.ts';
 
 /** The type to which all these types can be converted. Source: MySQL "Control Flow". */

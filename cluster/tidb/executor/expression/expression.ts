@@ -7,6 +7,7 @@
 import { ER } from '../../../../base/error-codes.ts';
 import { type Decimal, MAX_SIGNED } from '../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../shared/errors.ts';
+import { formatDecimal } from '../../decimal.ts';
 import {
   BIGINT,
   BYTES,
@@ -36,7 +37,6 @@ import { fromHex } from './bytes.ts';
 import { literalIn } from './collation.ts';
 import { between, comparison, jsonAsText } from './comparison.ts';
 import { addInterval, unitCall } from './dates/interval.ts';
-import { formatDecimal } from './decimal.ts';
 import { arithmetic, bitwise, complement, negate } from './expression-arithmetic.ts';
 import { caseWhen } from './expression-case.ts';
 import { castCall, castTo, collate, convertUsing, ofConnection } from './expression-cast.ts';

@@ -1,11 +1,11 @@
 import { type Datum, type Parameter, toInt } from '../../../shared/datum.ts';
 import type { Stored } from '../../../shared/key.ts';
+import { decimal, formatDecimal, parseDecimal, rescale } from '../../decimal.ts';
 import { memberOf } from '../../schema/catalog-keys.ts';
 import { integerRange, type SqlType } from '../../schema/catalog-type.ts';
 import { bytesNumber, decodeBytes, encodeBytes, fromHex } from './bytes.ts';
 import { parseDatetime, parseTime } from './dates/parse-datetime.ts';
 import { midnightOf, roundTime, yearOfDigits, ZERO_DATETIME } from './dates/temporal.ts';
-import { decimal, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { formatReal, toStored } from './value.ts';
 
 const NUMBER = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?\s*$/i;

@@ -7,10 +7,10 @@
 import type { Column } from '../../../shared/columns/column.ts';
 import { type Datum, type Decimal, MAX_SIGNED, toInt } from '../../../shared/datum.ts';
 import type { Stored } from '../../../shared/key.ts';
+import { decimal, formatDecimal, parseDecimal, rescale } from '../../decimal.ts';
 import { isWrapped, type SqlType, storageKind } from '../../schema/catalog-type.ts';
 import { bitBytes } from './bytes.ts';
 import { formatDate, formatDatetime, formatTimeOfDay } from './dates/temporal.ts';
-import { decimal, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { jsonText } from './json/json-document.ts';
 
 export type Value = number | bigint | string | Decimal | null;

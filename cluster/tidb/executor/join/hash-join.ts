@@ -1,5 +1,6 @@
 import { settleAll, type Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
+import { formatRounded } from '../../explain-duration.ts';
 import { LABEL_BUILD_SIDE } from '../../memory/labels.ts';
 import { recovering } from '../../memory/panic.ts';
 import { RECOVERABLE_GOROUTINE } from '../../memory/recover-sites.ts';
@@ -7,7 +8,6 @@ import { RowContainer } from '../../memory/row-container.ts';
 import { frame } from '../../memory/stack.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import { type StatementContext, spendCpu } from '../context.ts';
-import { formatRounded } from '../explain/explain-duration.ts';
 import type { RuntimeDetail } from '../explain/runtime-stats.ts';
 import { type Executor, operator, type Rows } from '../plan.ts';
 import { pagesOf } from '../rows/columns.ts';

@@ -1,6 +1,6 @@
 import { cached } from '../../../../base/cached.ts';
 import type { Derived, SharedArray } from '../../../shared/columns/shared-array.ts';
-import { ensureCapacity } from '../ensure-capacity.ts';
+import { ensureCapacity } from '../../ensure-capacity.ts';
 import { CodeSet } from '../rows/code-set.ts';
 import { isNullWord } from '../rows/keys.ts';
 

@@ -1,4 +1,4 @@
-import { ensureCapacity } from '../ensure-capacity.ts';
+import { ensureCapacity } from '../../ensure-capacity.ts';
 
 /** A bitset of dictionary codes (-1 for NULL), so that a million fit in the CPU cache. */
 export class CodeSet {

@@ -4,7 +4,7 @@ import { cached } from '../../../../base/cached.ts';
 import { trimEnd } from '../../../shared/collations/sort-key.ts';
 import type { Column, NumberColumn, StringColumn } from '../../../shared/columns/column.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
-import { ensureCapacity } from '../ensure-capacity.ts';
+import { ensureCapacity } from '../../ensure-capacity.ts';
 
 const TWO_32 = 2 ** 32;
 

@@ -8,9 +8,9 @@ import { folds, sortKey } from '../../../shared/collations/sort-key.ts';
 import { type Column, StringColumn } from '../../../shared/columns/column.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { Chunk } from '../../chunk.ts';
+import { ensureCapacity } from '../../ensure-capacity.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
-import { ensureCapacity } from '../ensure-capacity.ts';
 import { jsonKey } from '../expression/json/json-document.ts';
 import { computeColumn } from './columns.ts';
 

@@ -1,6 +1,7 @@
 import { ER } from '../../../../base/error-codes.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
+import { decimal, divideDecimals, rescale } from '../../decimal.ts';
 import { BIGINT, DOUBLE, type SqlType, UNSIGNED_BIGINT } from '../../schema/catalog-type.ts';
 import {
   type Aggregate,
@@ -13,7 +14,6 @@ import { NO_BITS, withBits } from '../aggregate/states/bits.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
 import { type NotNull, toDecimal, toInteger, toReal } from '../expression/coerce.ts';
 import { orderOf } from '../expression/compare.ts';
-import { decimal, divideDecimals, rescale } from '../expression/decimal.ts';
 import { commonType, converted } from '../expression/expression-case.ts';
 import type { Value } from '../expression/value.ts';
 import { RowBuffer } from '../rows/columns.ts';

@@ -2,6 +2,7 @@ import { ER } from '../../../../base/error-codes.ts';
 import { trimEnd } from '../../../shared/collations/sort-key.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { notSimulated } from '../../../shared/errors.ts';
+import { decimal, formatDecimal, parseDecimal, powerOfTen, rescale } from '../../decimal.ts';
 import { memberOf } from '../../schema/catalog-keys.ts';
 import {
   integerRange,
@@ -26,13 +27,6 @@ import {
   toText,
 } from '../expression/coerce.ts';
 import { ZERO_DATETIME } from '../expression/dates/temporal.ts';
-import {
-  decimal,
-  formatDecimal,
-  parseDecimal,
-  powerOfTen,
-  rescale,
-} from '../expression/decimal.ts';
 import { datumToJson, fromJson } from '../expression/json/json-conversion.ts';
 import { parseJson, storedJson } from '../expression/json/json-document.ts';
 import { checkNotBinary } from '../expression/json/json-functions.ts';

@@ -3,8 +3,8 @@ import type { LockMode, MysqlTransaction } from '../../mysql/index.ts';
 import { type RowWindow, windowOf } from '../basic/limit.ts';
 import type { StatementContext } from '../context.ts';
 import { type Executor, operator, Plan, type Rows } from '../plan.ts';
+import { addKey, type LockedTable, lockRows } from '../read/select-lock.ts';
 import { takeWhere } from '../rows/columns.ts';
-import { addKey, type LockedTable, lockRows } from './select-lock.ts';
 
 /** MySQL's SKIP LOCKED: locks and returns the child's rows that no other transaction has locked. */
 export class SkipLocked extends Plan {

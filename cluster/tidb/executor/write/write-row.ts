@@ -3,7 +3,6 @@ import { SqlError } from '../../../shared/errors.ts';
 import type { Key, Stored } from '../../../shared/key.ts';
 import type { Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
-import { duplicateEntry } from '../../ddl/duplicate-entry.ts';
 import { pageBytes, utf8Bytes } from '../../memory/chunk-bytes.ts';
 import { type IndexInfo, type TableInfo, typeAt } from '../../schema/catalog.ts';
 import {
@@ -20,8 +19,9 @@ import type { Links } from '../../schema/foreign-keys.ts';
 import type { Transaction } from '../../transaction.ts';
 import type { StatementContext } from '../context.ts';
 import { drain, type Plan } from '../plan.ts';
+import { lockRows } from '../read/select-lock.ts';
 import { tuplesOf } from '../rows/columns.ts';
-import { lockRows } from './select-lock.ts';
+import { duplicateEntry } from './duplicate-entry.ts';
 
 const NO_VALUES: readonly Stored[] = [];
 

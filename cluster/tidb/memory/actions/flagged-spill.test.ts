@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryNode } from '../../../../testing/memory-node.ts';
+import { memoryNode } from '../../../../testing/sql/memory-node.ts';
 import { SimWorld, sleep } from '../../../sim/index.ts';
 import { SessionMemory } from '../session-memory.ts';
 import type { LimitKind } from './action.ts';

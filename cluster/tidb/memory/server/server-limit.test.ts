@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { memoryNode, QUIET_HOST } from '../../../../testing/memory-node.ts';
+import { memoryNode, QUIET_HOST } from '../../../../testing/sql/memory-node.ts';
 import { costsAtScale } from '../../../shared/costs.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
 import { SimWorld } from '../../../sim/index.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type MariaDb, startMariaDb } from '../../../../testing/servers/mariadb.ts';
+import { type MariaDb, startMariaDb } from '../../../../testing/programs/mariadb.ts';
 import { parseOne } from '../../../../testing/sql/parse-one.ts';
 import { restoreLiteral } from '../../../../testing/sql/restore-expression.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
+import { ensureCapacity } from '../../../ensure-capacity.ts';
 import type { StatementContext } from '../../context.ts';
-import { ensureCapacity } from '../../ensure-capacity.ts';
 import { computeColumn } from '../../rows/columns.ts';
 import type { GroupedRows } from './grouped-rows.ts';
 import { AggregateState, countColumn } from './state.ts';

@@ -1,9 +1,9 @@
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
+import { ensureCapacity } from '../../../ensure-capacity.ts';
 import { dataBytes, utf8Bytes } from '../../../memory/chunk-bytes.ts';
 import { BIGINT } from '../../../schema/catalog-type.ts';
 import type { StatementContext } from '../../context.ts';
-import { ensureCapacity } from '../../ensure-capacity.ts';
 import { LOAD_FACTOR } from '../../go-map-bytes.ts';
 import { extraBuckets, sumOf } from '../../held-bytes.ts';
 import { computeColumn, RowBuffer, take } from '../../rows/columns.ts';

@@ -1,8 +1,8 @@
 import { type Column, NumberColumn } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
+import { ensureCapacity } from '../../../ensure-capacity.ts';
 import type { SqlType } from '../../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
-import { ensureCapacity } from '../../ensure-capacity.ts';
 import { toStored, type Value } from '../../expression/value.ts';
 import { columnFor } from '../../rows/columns.ts';
 import type { Aggregate } from '../aggregate.ts';

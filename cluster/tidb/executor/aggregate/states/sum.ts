@@ -1,11 +1,11 @@
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Decimal } from '../../../../shared/datum.ts';
 import type { Chunk } from '../../../chunk.ts';
+import { addDecimals, decimal, divideDecimals } from '../../../decimal.ts';
+import { ensureCapacity } from '../../../ensure-capacity.ts';
 import { isWrapped, type SqlType } from '../../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
-import { ensureCapacity } from '../../ensure-capacity.ts';
 import { type NotNull, toDecimal, toReal } from '../../expression/coerce.ts';
-import { addDecimals, decimal, divideDecimals } from '../../expression/decimal.ts';
 import { readValue, type Value } from '../../expression/value.ts';
 import { computeColumn } from '../../rows/columns.ts';
 import { partialTypes } from '../aggregate.ts';

@@ -1,8 +1,8 @@
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
+import { ensureCapacity } from '../../../ensure-capacity.ts';
 import { DOUBLE } from '../../../schema/catalog-type.ts';
 import type { StatementContext } from '../../context.ts';
-import { ensureCapacity } from '../../ensure-capacity.ts';
 import { toReal } from '../../expression/coerce.ts';
 import { readValue } from '../../expression/value.ts';
 import { computeColumn } from '../../rows/columns.ts';

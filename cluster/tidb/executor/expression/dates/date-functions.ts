@@ -1,6 +1,7 @@
 import { ER } from '../../../../../base/error-codes.ts';
 import { daysOf } from '../../../../shared/calendar.ts';
 import { SqlError } from '../../../../shared/errors.ts';
+import { decimal, rescale } from '../../../decimal.ts';
 import {
   BIGINT,
   DATE,
@@ -22,7 +23,6 @@ import {
   toTime,
   warnOrThrow,
 } from '../coerce.ts';
-import { decimal, rescale } from '../decimal.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
 import { DAY_NAMES, dateFormat, MONTH_NAMES, parseByFormat, timeFormat } from './date-format.ts';

@@ -1,5 +1,6 @@
 import { ER } from '../../../../../base/error-codes.ts';
 import { toInt } from '../../../../shared/datum.ts';
+import { rescale, truncateDecimal } from '../../../decimal.ts';
 import { BIGINT, DATE, DATETIME, type SqlType, TEXT, TIME } from '../../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
 import { of } from '../call.ts';
@@ -11,7 +12,6 @@ import {
   warnOrThrow,
   warnTruncated,
 } from '../coerce.ts';
-import { rescale, truncateDecimal } from '../decimal.ts';
 import { ofTwo } from '../expression-constant.ts';
 import { type Value, valueText } from '../value.ts';
 import {

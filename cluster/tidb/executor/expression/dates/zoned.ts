@@ -1,7 +1,7 @@
+import { powerOfTen } from '../../../decimal.ts';
 import type { SqlType } from '../../../schema/catalog-type.ts';
 import { toLocal, toUtc, type Zone } from '../../../settings/time-zone.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
-import { powerOfTen } from '../decimal.ts';
 import { ofOne } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
 import { ZERO_DATETIME } from './temporal.ts';

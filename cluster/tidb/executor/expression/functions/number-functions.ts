@@ -1,6 +1,7 @@
 import { ER } from '../../../../../base/error-codes.ts';
 import { toInt } from '../../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../../shared/errors.ts';
+import { decimal, powerOfTen, rescale, truncateDecimal } from '../../../decimal.ts';
 import {
   BIGINT,
   DOUBLE,
@@ -12,7 +13,6 @@ import {
 import { type Compiled, NO_ROW, type StatementContext } from '../../context.ts';
 import { type Build, type FunctionTable, of, unary } from '../call.ts';
 import { type NotNull, realToInteger, toDecimal, toInteger, toReal } from '../coerce.ts';
-import { decimal, powerOfTen, rescale, truncateDecimal } from '../decimal.ts';
 import { arithmetic } from '../expression-arithmetic.ts';
 import { constant, ofOne, varying } from '../expression-constant.ts';
 import { formatReal, type Value } from '../value.ts';

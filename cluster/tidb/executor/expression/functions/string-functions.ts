@@ -2,6 +2,7 @@ import { ER } from '../../../../../base/error-codes.ts';
 import { weightsOf } from '../../../../shared/collations/sort-key.ts';
 import { MAX_UNSIGNED } from '../../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../../shared/errors.ts';
+import { formatDecimal, rescale } from '../../../decimal.ts';
 import { BIGINT, BYTES, TEXT } from '../../../schema/catalog-type.ts';
 import type { Trim } from '../../../sql/ast/ast.ts';
 import { missingFunction } from '../../../sql/not-simulated.ts';
@@ -11,7 +12,6 @@ import { type Build, type FunctionTable, isBinary, of, unary } from '../call.ts'
 import { toBytes, toDecimal, toInteger, toText, warnOrThrow } from '../coerce.ts';
 import { ignoresCase, searchCollation } from '../collation.ts';
 import { compareStrings } from '../compare.ts';
-import { formatDecimal, rescale } from '../decimal.ts';
 import { withNumbers } from '../expression-case.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import { compileRegexp, type Regexp } from '../regexp.ts';

@@ -1,0 +1,102 @@
+import { counted } from '../../base/counted.ts';
+import { ContractChecker, notExamined, type Sources } from '../contract/contract-checker.ts';
+import { CoverageMatrix, type MatrixCell } from '../contract/coverage-matrix.ts';
+import {
+  type ExecutionRecord,
+  hasDegraded,
+  isBreaching,
+  wroteToDisk,
+} from '../contract/execution.ts';
+import type { ContractFinding } from '../contract/finding.ts';
+import { judge } from '../contract/judge.ts';
+import { MEMORY_OPERATORS } from '../contract/operators.ts';
+import { isVerification } from '../ledger/ledger-ops.ts';
+import type { QuotaBreach } from './breaches.ts';
+
+/** The findings of a run, and how much it has searched and seen. */
+export interface ContractSummary {
+  readonly findings: readonly ContractFinding[];
+  /** Their signatures, after those that the run expected. */
+  readonly expectedNext?: readonly string[];
+  readonly matrix: readonly MatrixCell[];
+  readonly unreachedOperators: readonly string[];
+  readonly notExamined: readonly string[];
+}
+
+/** One round of the quota probe has that many. */
+const ENOUGH_ATTEMPTS = 5;
+
+/** The quota contract over the executions of a run. */
+export class RunContract extends ContractChecker {
+  readonly breaches: QuotaBreach[] = [];
+  /** Whether a breach has ended in a session panic. */
+  hasPanicked = false;
+  private hasDegraded = false;
+  /** Executions that completed in memory, although they needed far more than their quota. */
+  private unaffected = 0;
+  private readonly matrix = new CoverageMatrix();
+
+  observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
+    this.guard.run(() => this.take(record, fromUs, untilUs));
+  }
+
+  private take(record: ExecutionRecord, fromUs: number, untilUs: number): void {
+    const violations = this.add(record, untilUs);
+    this.matrix.add(record, violations, untilUs);
+    this.hasDegraded ||= hasDegraded(record);
+    if (isUnaffected(record)) this.unaffected++;
+    if (!isBreaching(record)) return;
+
+    // An expected panic is not among the violations, but is still counted.
+    const hasPanicked = judge(record).some(({ kind }) => kind === 'session panic');
+    this.hasPanicked ||= hasPanicked;
+    this.breaches.push({
+      fromUs,
+      untilUs,
+      outcome: hasPanicked ? 'panicked' : outcomeOf(record),
+      hasSpilled: wroteToDisk(record),
+      isOfVerification: isVerification(record.sql),
+    });
+  }
+
+  /** Takes the result of an execution that has already been observed, compared with another. */
+  compare(record: ExecutionRecord, atUs: number): void {
+    this.add(record, atUs, ['quota.same-answer']);
+  }
+
+  /** A run that was meant to breach a quota, and never did, has not tested the contract. */
+  override conclude(): void {
+    super.conclude();
+    if (this.hasDegraded || this.unaffected < ENOUGH_ATTEMPTS) return;
+    const needed = `${counted(this.unaffected, 'statement')} needed at least twice their quota`;
+    this.leaveUndecided(
+      'quota.enforced',
+      `${needed}, but none spilled or was cancelled: does the server apply tidb_mem_quota_query?`,
+    );
+  }
+
+  summary(sources: Sources | undefined): ContractSummary {
+    const matrix =
+      this.guard.run(() => this.matrix.cells((violation) => this.groups.resolve(violation))) ?? [];
+    const reached = new Set(matrix.map(({ operator }) => operator));
+    return {
+      findings: this.findings(),
+      expectedNext: this.guard.run(() => this.groups.expectedNext()) ?? [],
+      matrix,
+      unreachedOperators: MEMORY_OPERATORS.filter((name) => !reached.has(name)),
+      notExamined: sources === undefined ? [] : notExamined(sources),
+    };
+  }
+}
+
+function outcomeOf({ ending }: ExecutionRecord): QuotaBreach['outcome'] {
+  return ending === 'spilled' || ending === 'cancelled' || ending === 'completed'
+    ? ending
+    : 'interrupted';
+}
+
+function isUnaffected(record: ExecutionRecord): boolean {
+  const { ending, enforcement, quotaBytes, memoryBytes = 0, needBytes = 0 } = record;
+  const isLimited = enforcement === 'cancels' && quotaBytes > 0;
+  return isLimited && ending === 'completed' && Math.max(memoryBytes, needBytes) >= 2 * quotaBytes;
+}

@@ -1,0 +1,77 @@
+import { describe, expect, test } from 'vitest';
+import { describeChecks } from '../../reports/summary/result-rows.ts';
+import { checkOf, isRuleId } from '../../rules/catalogue/index.ts';
+import { CHECKER_FAILED } from '../../rules/guard.ts';
+import type { Op } from '../history.ts';
+import { ALL_RULES, RUN_CHECKS } from './catalogue.ts';
+import { CatalogueChecks } from './catalogue-checks.ts';
+import type { RunCheck, RunFacts } from './run-check.ts';
+
+const FACTS: RunFacts = {
+  measured: { load: [], verifications: [], serverMemory: {} },
+  operations: { ok: 3, fail: 0, info: 0 },
+  ledger: { transfers: 3, verifications: 1 },
+  faults: [],
+  effectiveFaults: [],
+  downtime: undefined,
+  breaches: [],
+  errors: undefined,
+  recovery: [],
+};
+
+const OP: Op = {
+  index: 0,
+  process: 0,
+  f: 'transfer',
+  outcome: 'ok',
+  value: null,
+  invokedAtUs: 0,
+  completedAtUs: 1,
+};
+
+function broken(): never {
+  throw new Error('broken');
+}
+
+test('every check says in words what goes unchecked if it has nothing to examine', () => {
+  const checks = Object.entries(ALL_RULES).filter(
+    ([id, { when }]) => when !== 'replay' && (!isRuleId(id) || checkOf(id) === id),
+  );
+  expect(checks.filter(([, { subject }]) => !subject).map(([id]) => id)).toEqual([]);
+});
+
+test('no two checks of the catalogue have the same row or the same rule', () => {
+  const names = RUN_CHECKS.flatMap(({ name, rule }) => (rule ? [name, rule.id] : [name]));
+  expect(names.filter((name) => isRuleId(name) || ['rows', 'failedChecks'].includes(name))).toEqual(
+    [],
+  );
+  expect(new Set(names).size).toBe(names.length);
+});
+
+describe.each(RUN_CHECKS.map((check) => [check.name, check] as const))('%s', (_, check) => {
+  const steps = ['start', 'observe', 'count', ...(check.rule ? ['judge'] : [])];
+
+  test.each(steps)('is unknown if it throws in %s, and the others still count', (step) => {
+    const start = step === 'start' ? broken : () => ({ ...check.start(), [step]: broken });
+    const other: RunCheck = {
+      name: 'other',
+      start: () => ({ count: () => ({ n: 1 }) }),
+      describe: broken,
+    };
+    const running = new CatalogueChecks([{ ...check, start }, other]);
+    running.observe(OP);
+    const { checks, counters } = running.count(FACTS, running.judge([]));
+    expect(checks).toMatchObject([
+      { verdict: 'unknown', cause: `${CHECKER_FAILED}: Error: broken` },
+    ]);
+    expect(counters).toMatchObject({ other: { n: 1 } });
+  });
+});
+
+test('a row that cannot be written says so, and the other rows remain', () => {
+  const counters = { workload: { operations: 5 }, memory: {} };
+  expect(describeChecks({ counters, violations: {} }).rows).toMatchObject([
+    { name: 'workload', lines: ['5 operations'] },
+    { name: 'memory', verdict: 'unknown' },
+  ]);
+});

@@ -1,0 +1,139 @@
+/**
+ * # A check owns its result
+ *
+ * A check of a whole run decides its rule, counts what it has seen, and puts its counters into
+ * words. Nothing between it and the reader knows its counters:
+ *
+ *     observe, judge, count ─▶ counters ─▶ added up over the seeds ─▶ describe ─▶ a row, and gaps
+ *
+ * A row can also stand for the rules that name it, as `money` does for those of the ledger
+ * (`row-subject.ts`). `catalogue.ts` lists them all.
+ */
+
+import { count } from '../../base/counted.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { describeHarm } from '../../rules/harm.ts';
+import type { RuleDeclaration } from '../../rules/rule.ts';
+import type { ErrorSummary } from '../causes/error-summary.ts';
+import type { CheckCollector } from '../check.ts';
+import type { VerdictKind } from '../checker.ts';
+import type { Counters } from '../counters.ts';
+import type { Figure } from '../figures.ts';
+import type { Op } from '../history.ts';
+import type { QuotaBreach } from '../quota/breaches.ts';
+import type { Downtime, RecoveryPeriod } from '../recovery/summary.ts';
+import type { RowViolation } from './row-subject.ts';
+
+export interface RunCheck<Counted extends Counters = Counters> {
+  /** The name of its row, and of its counters in JSON. */
+  readonly name: string;
+  /** The rule that it decides itself. */
+  readonly rule?: OwnRule;
+  /** Whether its row states damage to data, whichever check of a run with this row has seen it. */
+  readonly isOfData?: true;
+  /** Called once for each run. */
+  start(): StartedCheck<Counted>;
+  /** Gets the counters of one run, or their sums over a soak. */
+  describe(counters: Counted, standing: RowStanding): Described;
+  /** What to compare between two results, from the counters of one run. Default: each counter. */
+  figures?(counters: Counted): Figure[];
+}
+
+export interface OwnRule extends Omit<RuleDeclaration, 'when' | 'check' | 'subject'> {
+  /** The name of the check, such as `faults.took-effect`. */
+  readonly id: string;
+  readonly subject: string;
+}
+
+export interface StartedCheck<Counted extends Counters> {
+  /** Gets each operation of the history when it has completed. */
+  observe?(op: Op): void;
+  /** Reports the violations of its rule at the end of the run. */
+  judge?(collector: CheckCollector, faults: readonly FaultRecord[]): JudgedCases;
+  /** Also called for the reports during a run. Undefined if the row does not concern this run. */
+  count(run: RunFacts): Counted | undefined;
+}
+
+export interface JudgedCases {
+  readonly examined: number;
+  readonly skipped?: number;
+}
+
+/** What a run has recorded, on any target. */
+export interface RunFacts {
+  /** Operations of the workload, by outcome. */
+  readonly operations: Readonly<Record<Op['outcome'], number>>;
+  /** Only of the ledger: its committed transfers, and the verifications that returned a total. */
+  readonly ledger: { readonly transfers: number; readonly verifications: number } | undefined;
+  /** All that were injected, including fault points. */
+  readonly faults: readonly FaultRecord[];
+  /** Those that took effect, without fault points. */
+  readonly effectiveFaults: readonly FaultRecord[];
+  /** The nemeses of a run on real servers, where a missing tool can keep one from acting. */
+  readonly nemeses?: readonly string[] | undefined;
+  /** Absent if the clients wait by design. */
+  readonly downtime: readonly Downtime[] | undefined;
+  readonly breaches: readonly QuotaBreach[];
+  readonly errors: ErrorSummary | undefined;
+  readonly recovery: readonly RecoveryPeriod[];
+  readonly measured: PerformanceSamples;
+}
+
+/** Samples of the performance of a run. */
+export interface PerformanceSamples {
+  /** Of the most frequent operation, in intervals without a fault. */
+  readonly load: readonly { readonly perSecond: number; readonly latencyUs: number | undefined }[];
+  /** The peak of each verification; with the rows of its table, if no memory limit has acted. */
+  readonly verifications: readonly { readonly bytes: number; readonly rows: number | undefined }[];
+  /** By component, such as `tikv`: the peak of its largest server in each interval, in bytes. */
+  readonly serverMemory: Readonly<Record<string, readonly number[]>>;
+}
+
+/** The verdicts of the checks that a row covers. */
+export interface RowStanding {
+  /** The worst violation. In a soak it has its seed. */
+  readonly violation: RowViolation | undefined;
+  /** Number of runs that have these counters. */
+  readonly runs: number;
+  /** Of those, the runs in which one of the checks could not decide. */
+  readonly undecided: number;
+  /** What to call a panic that is no violation. */
+  readonly expectedPanics: string;
+}
+
+export interface Described {
+  /** Absent if there is nothing to say. */
+  readonly row?: Omit<ResultRow, 'name'> | undefined;
+  /** What it could not examine, each as a noun phrase. */
+  readonly gaps?: readonly string[];
+}
+
+/** A row below the verdict. The terminal, Markdown, JUnit and the page show the same. */
+export interface ResultRow {
+  readonly name: string;
+  /** The verdict that its first line states. */
+  readonly verdict?: VerdictKind;
+  readonly lines: readonly string[];
+  /** Breakdowns, which the terminal shows only with `--verbose`. */
+  readonly details?: readonly string[];
+}
+
+/**
+ * The start of a row. Only if its checks have passed does it have the words of success. Otherwise
+ * it says what went wrong, and then gives the figures.
+ */
+export function verdictRow(
+  { violation, runs, undecided }: RowStanding,
+  success: string,
+  figures: string,
+): Pick<ResultRow, 'verdict' | 'lines'> {
+  if (violation?.harm !== undefined) {
+    const { harm, isExpected, seed, rule } = violation;
+    const where = seed === undefined ? '' : ` in seed ${seed}`;
+    const lines = [`${describeHarm(harm, isExpected)}${where} (${rule}); ${figures}`];
+    return isExpected ? { lines } : { verdict: 'invalid', lines };
+  }
+  if (undecided === 0) return { verdict: 'valid', lines: [success] };
+  const where = runs === 1 ? '' : ` in ${count(undecided)} of ${count(runs)} seeds`;
+  return { verdict: 'unknown', lines: [`not decided${where}; ${figures}`] };
+}

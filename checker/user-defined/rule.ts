@@ -1,0 +1,12 @@
+import type { Op } from '../history.ts';
+
+/** Violation of a rule. */
+export interface Breach {
+  /** One sentence for the report. */
+  readonly cause: string;
+  /** `index` of each operation that shows the violation, the earliest first. */
+  readonly ops?: readonly number[];
+}
+
+/** Examines the whole history, and returns a violation of the rule or undefined. */
+export type Rule = (history: readonly Op[]) => Breach | string | undefined;

@@ -1,0 +1,67 @@
+/**
+ * An application under faults: `import { defineApp, explore } from 'wavetank/app'`.
+ *
+ * The application runs unmodified, as the workload of a run. Each instance is a child process,
+ * which runs only while the simulator waits for it.
+ *
+ * ```
+ *   explore/     seeds, shrink, confirm, report
+ *   workload/    clients, instances and checks        command/, migration/   `start`, `migrate`
+ *   runtime/     simulated processes and their kernel ─▶ sql/ (faults) ─▶ the simulated cluster
+ *      │    └──  inline/   the definition's own functions, which run in the test's process
+ *   link/        calls and values between the two processes
+ *      │
+ *   child/       the preload of a child process       typescript/   hooks of Node's loader
+ *
+ *   node/        clocks, timers, randomness and sockets, for `inline/` and `child/` alike
+ * ```
+ *
+ * The simulator blocks until the child's event loop is empty, so real work such as a file read
+ * takes no virtual time. The functions of a definition are closures, so they stay in the test's
+ * process, where an `AsyncLocalStorage` selects the same replacements of clocks and sockets. Faults
+ * on connections are applied in front of the session, where the true effect of a lost response is
+ * known. A status does not show whether a request has worked, so `workload/recovery/` also compares
+ * its SQL with that of earlier requests of its kind.
+ *
+ * One `node:vm` context for each instance would start faster, but it is no boundary. Node's errors
+ * and buffers fail `instanceof`, a patch of `fs` reaches every instance, `require` of an ES module
+ * cannot be isolated, ES modules need a flag, and the heap of an ended instance is not freed. Such
+ * shared state makes runs differ. A worker thread has no working directory or time zone of its own.
+ * Timers are taken over as Node creates them, because `@sinonjs/fake-timers` replaces only the
+ * global functions, and so misses `socket.setTimeout` and `AbortSignal.timeout`.
+ *
+ * Only the exports of this file are public.
+ */
+import type { Application } from '../../cases/shared/case-definition.ts';
+import type { AppDefinition, Host } from './definition.ts';
+import { callerFile } from './node/source-positions.ts';
+import { problemOfApp } from './validate-definition.ts';
+import { kindOfApp } from './workload/app-case.ts';
+
+export type { Application, CaseRandom } from '../../cases/shared/case-definition.ts';
+export type { Breach } from '../../checker/user-defined/rule.ts';
+export { DATABASE_URL } from './database-url.ts';
+export type {
+  AppCheckResult,
+  AppCheckResult as CheckResult,
+  AppDefinition,
+  AppRequest,
+  CompletedRequest,
+  Host,
+  Query,
+  SkippableCheck,
+  Stub,
+} from './definition.ts';
+export { explore } from './explore/explore.ts';
+export { ExploreError } from './explore/explore-error.ts';
+export type { Explored, ExploreRequest, PinnedFault } from './explore/request.ts';
+
+/**
+ * Turns an application into a case for `explore`, `simulate`, `run` and the command line. Throws a
+ * `TypeError` that names the missing or invalid member.
+ */
+export function defineApp<App = Host>(definition: AppDefinition<App>): Application {
+  const problem = problemOfApp(definition);
+  if (problem !== undefined) throw new TypeError(`defineApp: ${problem}`);
+  return { name: definition.name, caseKind: kindOfApp(definition, callerFile()) };
+}

@@ -1,0 +1,151 @@
+import { type ContractViolation, worstFirst } from '../../checker/contract/finding.ts';
+import { signatureOf } from '../../checker/contract/signature.ts';
+import { sqlDigest } from '../../cluster/tidb/language.ts';
+import { shortened } from '../../reports/terminal/terminal.ts';
+import type { LogEntry } from '../../runner/logs/log-entry.ts';
+import type { LoggedBreach } from './breach.ts';
+import { breachIncident, endingOf } from './breach-incident.ts';
+import { type EntryKind, kindOfMessage } from './entry-kind.ts';
+import type {
+  Explanation,
+  Incident,
+  IncidentsOfStatement,
+  LoggedFinding,
+  UnrecognizedLines,
+} from './incident.ts';
+import { LogReader, type LogSink } from './log-reader.ts';
+import { violationsOf } from './logged-violations.ts';
+import { type LogListener, remember, ServerLogReader } from './server-log.ts';
+import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
+
+/** Further incidents are only counted, in `untold` and in the table of statements. */
+const MAX_INCIDENTS = 10_000;
+/** Further kinds of unrecognized lines are counted with the last one. */
+const MAX_UNRECOGNIZED = 100;
+const LINE_CHARS = 500;
+/** The slow-query log and the server log write the end of a statement this close together. */
+const SAME_END_MS = 5000;
+
+/** Collects the incidents of all servers in the logs. */
+export class Incidents implements LogSink, LogListener {
+  private readonly servers = new Map<string, ServerLogReader>();
+  private readonly incidents: { readonly ms: number; readonly incident: Incident }[] = [];
+  private readonly statements = new Map<string, IncidentsOfStatement>();
+  private readonly findings = new Map<string, LoggedFinding>();
+  private readonly lines = new Map<string, UnrecognizedLines>();
+  /** Slow queries wait until the end, because a server log may describe them better. */
+  private readonly slowQueries: SlowQuery[] = [];
+  /** The times of the reported breaches of each connection. */
+  private readonly breachTimes = new Map<string, number[]>();
+  private readonly kinds = new Map<string, EntryKind | undefined>();
+  private readonly digests = new Map<string, string>();
+  private omitted = 0;
+
+  entry(entry: LogEntry): void {
+    const { node, message } = entry;
+    let server = this.servers.get(node);
+    if (server === undefined || server.isOlder(entry)) {
+      server?.end();
+      server = new ServerLogReader(node, this);
+      this.servers.set(node, server);
+    }
+    if (!this.kinds.has(message)) remember(this.kinds, message, kindOfMessage(message));
+    server.take(entry, this.kinds.get(message));
+  }
+
+  slowQuery(query: SlowQuery): void {
+    if (this.slowQueries.length < MAX_INCIDENTS) this.slowQueries.push(query);
+    else this.addSlowQuery(query);
+  }
+
+  event(ms: number, describe: () => Incident, violations: readonly ContractViolation[] = []): void {
+    const [worst] = violations;
+    const isKept = this.incidents.length < MAX_INCIDENTS;
+    if (!isKept) this.omitted++;
+    if (!isKept && worst === undefined) return;
+    const incident = { ...describe(), ...(worst && { signature: signatureOf(worst) }) };
+    if (isKept) this.incidents.push({ ms, incident });
+    for (const violation of violations) this.countFinding(violation, incident);
+  }
+
+  breach(breach: LoggedBreach, node: string): void {
+    const { connection, sql, peak, lastMs, runningMs } = breach;
+    breach.digest ||= this.digestOf(sql);
+    this.event(breach.fromMs, () => breachIncident(breach, node), violationsOf(breach));
+    this.countStatement(breach.digest, sql, peak, endingOf(breach));
+    if (this.omitted > 0) return;
+    const times = this.breachTimes.get(connection) ?? [];
+    times.push(Math.max(lastMs, runningMs));
+    this.breachTimes.set(connection, times);
+  }
+
+  unrecognized(entry: LogEntry): void {
+    const { time, node } = entry;
+    const text = shortened(entry.excerpt, LINE_CHARS);
+    const pattern = text.replace(/\d[\da-f.]*/g, '').slice(0, 120);
+    const key = this.lines.size < MAX_UNRECOGNIZED || this.lines.has(pattern) ? pattern : '';
+    const first = this.lines.get(key) ?? { time, node, text, count: 0 };
+    this.lines.set(key, { ...first, count: first.count + 1 });
+  }
+
+  end(): Pick<Explanation, 'findings' | 'incidents' | 'statements' | 'untold' | 'unrecognized'> {
+    for (const server of this.servers.values()) server.end();
+    this.servers.clear();
+    for (const query of this.slowQueries.splice(0)) this.addSlowQuery(query);
+    const incidents = this.incidents.sort((a, b) => a.ms - b.ms).map(({ incident }) => incident);
+    const statements = [...this.statements.values()].sort((a, b) => b.count - a.count);
+    const findings = [...this.findings.values()].sort(worstFirst);
+    return {
+      findings,
+      incidents,
+      statements,
+      untold: this.omitted,
+      unrecognized: [...this.lines.values()],
+    };
+  }
+
+  private addSlowQuery(query: SlowQuery): void {
+    const { connection, ms, seconds, sql, memory } = query;
+    const isDuring = (atMs: number): boolean =>
+      atMs >= ms - seconds * 1000 && atMs <= ms + SAME_END_MS;
+    if (connection !== '' && this.breachTimes.get(connection)?.some(isDuring)) return;
+    const incident = slowQueryIncident(query, query.digest || this.digestOf(sql));
+    this.event(ms, () => incident);
+    this.countStatement(incident.digest, sql, memory, incident.ending);
+  }
+
+  private countFinding(violation: ContractViolation, example: Incident): void {
+    const { kind, stack = '' } = violation;
+    const signature = signatureOf(violation);
+    const before = this.findings.get(signature);
+    const isBetter = before === undefined || example.story.length > before.example.story.length;
+    const best = isBetter ? { signature, kind, example, stack } : before;
+    this.findings.set(signature, { ...best, count: (before?.count ?? 0) + 1 });
+  }
+
+  private countStatement(digest: string, sql: string, peak: number, ending: Incident['ending']) {
+    const before = this.statements.get(digest);
+    this.statements.set(digest, {
+      digest,
+      sql: before?.sql ?? sql,
+      count: (before?.count ?? 0) + 1,
+      most: Math.max(before?.most ?? 0, peak),
+      endings: { ...before?.endings, [ending]: (before?.endings[ending] ?? 0) + 1 },
+    });
+  }
+
+  private digestOf(sql: string): string {
+    const digest = this.digests.get(sql) ?? sqlDigest(sql, 'v8.5.0');
+    remember(this.digests, sql, digest);
+    return digest;
+  }
+}
+
+/** The incidents in the lines of a log, in order. */
+export function incidentsIn(lines: readonly string[]): readonly Incident[] {
+  const incidents = new Incidents();
+  const reader = new LogReader('the log', '', incidents);
+  for (const line of lines) reader.push(line);
+  reader.end();
+  return incidents.end().incidents;
+}

@@ -1,0 +1,174 @@
+/**
+ * A user's query runs on one connection, in one optimistic transaction that is never committed.
+ * `script/` reduces a dump or a pasted session to plain statements, and only edits text. `guard/`
+ * then admits exactly what will be sent by its tokens, without a grammar, so a mistake in the first
+ * step cannot weaken it. Results are streamed into checksums, and `checker/quota/sweep-checks.ts`
+ * passes the executions to the judge. Without a target, the same code sweeps a served cluster.
+ */
+import { UsageError } from '../../base/usage-error.ts';
+import { Interrupt } from '../../commands/shared/interrupt.ts';
+import { LongWork } from '../../commands/shared/long-work.ts';
+import { printResult, sayFor } from '../../commands/shared/output.ts';
+import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
+import { printable } from '../../reports/terminal/printable.ts';
+import { renderQuotaText } from '../../reports/text/quota-text.ts';
+import { labelOf, summaryOf } from '../../reports/wording/quota-table.ts';
+import { Interrupted } from '../../runner/phases/interrupted.ts';
+import { configuredTarget } from '../../runner/request/configured-target.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
+import { outOf, readConfig } from '../../runner/request/resolve.ts';
+import { targetOf } from '../../runner/settings/target.ts';
+import { simulatedProfile } from '../../runner/settings/tidb-version.ts';
+import { readPassword } from '../servers/connect/password.ts';
+import { isServerFailure } from '../servers/connect/server-queries.ts';
+import { shrinkNewFindings } from '../servers/findings/shrink-new-findings.ts';
+import { realTarget } from '../servers/real-target.ts';
+import type { ServerOptions, Servers } from '../servers/start/servers.ts';
+import { composeSweep } from './compose-sweep.ts';
+import { confirmSweep } from './confirm.ts';
+import { inspectTarget, type SweepTarget } from './inspect-server.ts';
+import { listedTargets } from './listed-targets.ts';
+import type { QueryFile } from './query-file.ts';
+import type { QuotaFlags } from './quota-options.ts';
+import { composeQuotaReport, saveQuotaReport } from './quota-report.ts';
+import { readQueryFile } from './read-query-file.ts';
+import { withSetup } from './setup.ts';
+import { Sweep, type SweepRequest } from './sweep.ts';
+import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
+
+/** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
+export async function quotaCommand(name: string, given: QuotaFlags): Promise<number> {
+  const { target, profile } = await configuredTarget(given);
+  const flags = { ...(target && { target }), ...(profile && { tidbVersion: profile }), ...given };
+  // Here these two are not the settings of a run.
+  const { target: _target, tidbVersion: _version, ...others } = flags;
+  const out = await outOf(others);
+  const { expectedFindings } = {
+    ...(await readConfig(flags.config)).settings,
+    ...parseSettings(others),
+  };
+  const settings = { ...sweepSettingsOf(flags), expectedFindings };
+  const file = await readQueryFile(name);
+  const startedAt = new Date().toISOString();
+  const listed = listedTargets(flags);
+  const isEstimate = listed.some((options) => targetOf(options).isSimulated);
+  const result = await (isEstimate ? estimate : measure)(listed, file, settings, flags);
+  const { ignored, query } = file;
+  const facts = { isEstimate, file: file.name, sql: query.sql, ignored, startedAt, ...result };
+  const report = saveQuotaReport(out, composeQuotaReport(facts));
+  printResult(flags, report, (look) => renderQuotaText(report, look));
+  return report.exitCode;
+}
+
+async function measure(
+  listed: readonly ServerOptions[],
+  file: QueryFile,
+  settings: SweepSettings,
+  flags: QuotaFlags,
+) {
+  const isDisposable = listed.every((options) => targetOf(options).isDisposable);
+  if (isDisposable) assertHasSetup(file, 'a new cluster');
+  const password = isDisposable ? '' : readPassword(flags.passwordFile);
+  const say = sayFor(flags);
+  const opened: Servers[] = [];
+  const targets: SweepTarget[] = [];
+  try {
+    for (const options of listed) {
+      const interrupt = new Interrupt(say);
+      const servers = await realTarget(options)
+        .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
+        .finally(() => interrupt.dispose());
+      opened.push(servers);
+      targets.push(await inspectTarget(options, servers, password, file));
+    }
+    if (!isDisposable) await confirmSweep(targets, file, flags);
+    return await sweepAll(targets, file, settings, flags);
+  } finally {
+    for (const servers of opened) await servers.stop();
+  }
+}
+
+function assertHasSetup({ name, setup }: QueryFile, where: string): void {
+  if (setup.length > 0) return;
+  throw new UsageError(
+    `${name}: ${where} has no tables: add --target=mysql://user@host:port/database, ` +
+      'or put CREATE TABLE and INSERT statements before the query',
+  );
+}
+
+async function estimate(
+  [options = {}]: readonly ServerOptions[],
+  file: QueryFile,
+  settings: SweepSettings,
+  flags: QuotaFlags,
+) {
+  if (options.passwordFile) throw new UsageError('--password-file works only with --target');
+  assertHasSetup(file, 'the simulation');
+  const { withServedSimulation } = await import('./served-simulation.ts');
+  // The simulation agrees with real servers on remedies no more often than chance.
+  const withoutRemedies = { ...settings, triesRemedies: false };
+  return withServedSimulation(simulatedProfile(options.tidbVersion), async (servers, password) =>
+    sweepAll([await inspectTarget(options, servers, password, file)], file, withoutRemedies, flags),
+  );
+}
+
+/** One target after the other, so that only one statement runs at a time. */
+async function sweepAll(
+  targets: readonly SweepTarget[],
+  file: QueryFile,
+  settings: SweepSettings,
+  flags: QuotaFlags,
+) {
+  let running = 'setup';
+  const stopping = 'killing the statement (press Ctrl-C again to exit without waiting)';
+  const work = new LongWork(flags, () => ({ parts: [running], done: 0 }), stopping);
+  const progress: SweepRequest['progress'] = ({ name }, execution) => {
+    running = `${name} · ${labelOf(execution)}`;
+    if ('ending' in execution) work.say(`${running}: ${summaryOf([execution]).ending}`);
+  };
+  const request = { file, settings, stop: work.stop, progress };
+  const sweeps: TargetSweep[] = [];
+  let hasHung = false;
+  try {
+    for (const target of targets) {
+      running = `${target.name} · setup`;
+      const sweep = new Sweep(target, request);
+      if (hasHung) sweep.abortReason = 'not run, because a statement hangs elsewhere';
+      else if (work.stop.aborted) sweep.abortReason = 'interrupted';
+      else await runWithSetup(sweep, sweeps.length === 0);
+      hasHung ||= sweep.hasHung;
+      const swept = await composeSweep(sweep, flags);
+      const { findings = [], settings: where } = swept;
+      running = `${target.name} · repetitions`;
+      const control = {
+        say: (text: string) => work.say(printable(text)),
+        stopping: () => work.stop.aborted,
+      };
+      sweeps.push(
+        where && !target.isServed
+          ? { ...swept, findings: await shrinkNewFindings(findings, where, control) }
+          : swept,
+      );
+    }
+  } finally {
+    work.end();
+  }
+  return { targets: sweeps, interrupted: work.stop.aborted };
+}
+
+/** After the first target an obstacle is only recorded, so that no finding is lost. */
+async function runWithSetup(sweep: Sweep, isFirst: boolean): Promise<void> {
+  const { target, request } = sweep;
+  const { file, settings, stop } = request;
+  const limits = { ...settings, timeoutMs: timeLimitMs(settings), stop };
+  try {
+    await withSetup(target, file.setup, limits, sweep);
+  } catch (thrown) {
+    const error = isServerFailure(thrown)
+      ? new UsageError(`--target: ${target.name}: ${thrown.message}`)
+      : thrown;
+    const isRecorded = error instanceof Interrupted || (error instanceof UsageError && !isFirst);
+    if (!isRecorded) throw error;
+    sweep.abortReason = error.message;
+  }
+}

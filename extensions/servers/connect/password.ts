@@ -1,0 +1,20 @@
+import { readExactly } from '../../../runner/settings/read-text.ts';
+import type { RunTarget } from '../../../runner/settings/target.ts';
+
+/**
+ * The database password: from a file, else from the environment, else empty. It is passed only to
+ * connections, never to the run's options, which are printed and saved.
+ */
+export function readPassword(
+  file: string | undefined,
+  environment: Readonly<Record<string, string | undefined>> = process.env,
+): string {
+  const { WAVETANK_PASSWORD: password = '' } = environment;
+  if (file === undefined) return password;
+  return readExactly('--password-file', file).replace(/\r?\n$/, '');
+}
+
+/** The servers of a target that takes no password have none, whatever the environment says. */
+export function passwordFor({ refusedSettings }: RunTarget, file: string | undefined): string {
+  return refusedSettings.includes('passwordFile') ? '' : readPassword(file);
+}

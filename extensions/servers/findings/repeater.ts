@@ -1,0 +1,252 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import { Damage } from '../../../cases/memory/execute/damage.ts';
+import { failureText, ignoreFailure } from '../../../cases/shared/responses.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import type {
+  ContractFinding,
+  ContractViolation,
+  Rate,
+} from '../../../checker/contract/finding.ts';
+import { exampleOf } from '../../../checker/contract/finding-groups.ts';
+import { judge } from '../../../checker/contract/judge.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { hasGlobalQuota, isRepeatable } from '../../../checker/contract/scenario-sql.ts';
+import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
+import type { Repro } from '../../../reports/bug-report/repro-steps.ts';
+import { assertHasQuota } from '../connect/server-info.ts';
+import { OwnAccess } from '../observe/contract/own-access.ts';
+import type { RealAccess } from '../observe/contract/real-access.ts';
+import type { RealContract } from '../observe/contract/real-contract.ts';
+import type { RealWorld } from '../observe/real-world.ts';
+import { openWorld } from '../open-world.ts';
+import { realTarget } from '../real-target.ts';
+import type { ServerOptions } from '../start/servers.ts';
+import { REPETITIONS, repetitionsFor } from './repetitions.ts';
+import { type Baseline, ScriptRunner } from './script-runner.ts';
+import { NO_STORAGE_BYTES } from './smaller-scenarios.ts';
+
+/** The repetitions of a finding that has recurred end after this time. */
+const FAILING_LIMIT_US = 120 * SECOND_US;
+
+/** Repetitions that may fail before they reach the statement. */
+const MAX_LOST = 10;
+
+/** A hung statement stays on an existing server until its owner restarts it. */
+const MAX_HANGS_ON_EXISTING = 4;
+
+export interface RepeatControl {
+  say(text: string): void;
+  stopping(): boolean;
+}
+
+export interface Repeated {
+  readonly rate: Rate;
+  /** The finding with the first repetition that failed as its example. */
+  readonly finding: ContractFinding;
+  /** The signatures of the other problems that the repetitions had. */
+  readonly others: readonly string[];
+  /** Why the finding could not be repeated, or could not have been seen. */
+  readonly obstacle?: string;
+  /** The first repetition that failed. */
+  readonly example?: ExecutionRecord | undefined;
+}
+
+export function notRepeated(finding: ContractFinding, obstacle: string): Repeated {
+  return { rate: { failed: 0, of: 0 }, finding, others: [], obstacle };
+}
+
+/** Executes the scripts of findings again, without faults. */
+export class FindingRepeater {
+  private readonly access: RealAccess;
+  private readonly runner: ScriptRunner;
+  /** Both since the work on the current finding began. */
+  private damage = new Damage();
+  private hangs = 0;
+
+  private constructor(
+    readonly world: RealWorld,
+    private readonly control: RepeatControl,
+    { memory = {} }: ServerOptions,
+  ) {
+    this.access = (world.contract as RealContract).exclusiveAccess(memory);
+    this.runner = new ScriptRunner(this.access, () => world.nowUs());
+  }
+
+  /** Opens the servers for `work`. Throws a `UsageError` if they are not TiDB. */
+  static async using<T>(
+    where: ServerOptions,
+    control: RepeatControl,
+    work: (repeater: FindingRepeater) => Promise<T>,
+  ): Promise<T> {
+    const world = await openWorld({
+      target: realTarget(where),
+      passwordFile: where.passwordFile,
+      ...control,
+      evidence: where,
+      leavesNothing: true,
+      checkServer: (version) => assertHasQuota(version),
+    });
+    const repeater = new FindingRepeater(world, control, where);
+    try {
+      return await work(repeater);
+    } finally {
+      await repeater.runner.tables.drop().catch(ignoreFailure);
+      await world.stop();
+    }
+  }
+
+  /** Begins the work on a finding. A server of our own is restarted for it. */
+  begin(): void {
+    this.runner.tables.reset();
+    this.damage = new Damage();
+    this.hangs = 0;
+  }
+
+  /**
+   * Executes the whole script of a finding, as often as its saved rate needs to show it. Once it
+   * has failed, the usual number is enough.
+   *
+   * @param watch is told the rate so far
+   */
+  async repeat(finding: ContractFinding, watch?: (rate: Rate) => void): Promise<Repeated> {
+    const obstacle = this.obstacleTo(finding);
+    if (obstacle !== undefined) return notRepeated(finding, obstacle);
+    this.begin();
+    const baseline = await this.baselineOf({ ...finding, scenario: finding.scenario as Scenario });
+    if (typeof baseline === 'string') return notRepeated(finding, baseline);
+    const needed = repetitionsFor(finding.rate);
+    const untilUs = this.nowUs() + FAILING_LIMIT_US;
+    const isEnough = ({ failed, of }: Rate): boolean => {
+      watch?.({ failed, of });
+      return failed === 0 ? of >= needed : of >= REPETITIONS || this.nowUs() > untilUs;
+    };
+    const repeated = await this.execute(finding, baseline, isEnough, true);
+    const { failed, of } = repeated.rate;
+    const isCutShort = failed === 0 && of > 0 && of < needed && !this.control.stopping();
+    return isCutShort
+      ? { ...repeated, obstacle: `only ${of} of ${needed} repetitions could be completed` }
+      : repeated;
+  }
+
+  /** What a script does without pressure, or why it cannot run. */
+  async baselineOf(repro: Repro): Promise<Baseline | string> {
+    // Nobody reads them, and they must not pile up.
+    this.world.drainLogs(() => {});
+    try {
+      const { baseline, record } = await this.runner.baselineOf(repro);
+      return record.error !== undefined && judge(record).length === 0
+        ? `it fails without pressure: ${record.error}`
+        : baseline;
+    } catch (error) {
+      return `its setup failed: ${failureText(error)}`;
+    }
+  }
+
+  /** The columns of its result; undefined if it cannot be a derived table. */
+  columnsOf(repro: Repro): Promise<readonly string[] | undefined> {
+    return this.runner.columnsOf(repro).catch(ignoreFailure);
+  }
+
+  /**
+   * Executes a script until `isEnough`, and counts the finding.
+   *
+   * @param isWhole whether every repetition also creates the tables
+   */
+  async execute(
+    original: ContractFinding,
+    baseline: Baseline,
+    isEnough: (rate: Rate) => boolean,
+    isWhole = false,
+  ): Promise<Repeated> {
+    const rate = { failed: 0, of: 0 };
+    const others = new Set<string>();
+    const { scenario, output } = baseline;
+    const { sql, quotaBytes } = scenario;
+    let finding: ContractFinding = {
+      ...original,
+      scenario,
+      sql,
+      quotaBytes,
+      ...(output && { output }),
+    };
+    let example: ExecutionRecord | undefined;
+    let obstacle = 'interrupted';
+    for (let lost = 0; lost < MAX_LOST && !isEnough(rate) && this.mayGoOn(); ) {
+      const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
+      if (record === undefined) break;
+      this.addDamage(record);
+      const problems = judge(record);
+      const exact = problems.find((problem) => hasSymptomOf(problem, original.parts));
+      const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
+      for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
+      if (same !== undefined && rate.failed++ === 0) {
+        example = record;
+        if (same === exact) finding = { ...finding, ...exampleOf(same, record) };
+      }
+      if (same !== undefined || record.ending !== 'interrupted') rate.of++;
+      else {
+        lost++;
+        obstacle = `its preparation failed: ${record.error}`;
+      }
+    }
+    return { rate, finding, example, others: [...others], ...(rate.of === 0 && { obstacle }) };
+  }
+
+  nowUs(): number {
+    return this.world.nowUs();
+  }
+
+  private mayGoOn(): boolean {
+    const isDamaged = this.hangs >= MAX_HANGS_ON_EXISTING || this.damage.excess !== undefined;
+    return !this.control.stopping() && (this.isOwn || !isDamaged);
+  }
+
+  /** Only a restart frees what hangs and leaks leave. */
+  private addDamage(record: ExecutionRecord): void {
+    this.damage.add(record);
+    if (record.ending === 'hung') this.hangs++;
+    if (this.isOwn && this.damage.excess !== undefined) this.begin();
+    else if (this.isOwn && mayFillStorage(record)) this.runner.tables.reset();
+  }
+
+  /** Without a log file, a session panic shows only as a lost connection. */
+  private lacksOnlyStack(problem: ContractViolation, { kind, stack }: ContractFinding): boolean {
+    const wasLogged = kind === 'session panic' && stack !== undefined;
+    return wasLogged && !this.access.has('log') && problem.symptom === 'connection lost';
+  }
+
+  get isOwn(): boolean {
+    return this.access instanceof OwnAccess;
+  }
+
+  obstacleTo(finding: ContractFinding): string | undefined {
+    if (!isRepeatable(finding)) return 'the rows of its tables were not saved';
+    const { scenario, rule, kind, stack } = finding;
+    const changesServer =
+      Object.keys(scenario.server ?? {}).length > 0 ||
+      scenario.event === 'server limit' ||
+      hasGlobalQuota(scenario);
+    if (changesServer && !this.isOwn)
+      return 'it changes settings of the server: use --target=local';
+    const isPanic = kind === 'worker panic' && stack !== undefined;
+    const needsDumps =
+      rule === 'quota.no-leak.goroutines' || (kind === 'excess memory' && stack !== undefined);
+    const needed =
+      rule === 'quota.no-leak.files'
+        ? 'tmpStorage'
+        : needsDumps
+          ? 'statusPort'
+          : isPanic
+            ? 'log'
+            : undefined;
+    return needed && !this.access.has(needed)
+      ? `it would not be seen: ${this.access.sources[needed].remark}`
+      : undefined;
+  }
+}
+
+/** Whether the next execution would find less storage than its script states, and fail sooner. */
+function mayFillStorage({ scenario, ending, leakedFiles = 0 }: ExecutionRecord): boolean {
+  const bytes = scenario?.server?.tmpStorageQuotaBytes ?? 0;
+  return bytes > NO_STORAGE_BYTES && (ending === 'hung' || leakedFiles > 0);
+}

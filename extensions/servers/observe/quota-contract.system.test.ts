@@ -1,0 +1,62 @@
+/** The quota contract over `mysql://`, with `wavetank serve` in the role of an existing server. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, expect, test, vi } from 'vitest';
+import type { RunSummary } from '../../../reports/model/run-summary.ts';
+import { PROGRAM } from '../../../testing/commands/program.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'wavetank-quota-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function runAgainst(
+  serverFlags: readonly string[],
+  runFlags: readonly string[],
+): Promise<RunSummary> {
+  const options = { cwd: folder, reject: false } as const;
+  const serve = [PROGRAM, 'serve', '--port=0', '--seed=1', ...serverFlags];
+  const server = execa(process.execPath, serve, { ...options, all: true });
+  try {
+    let output = '';
+    server.all.on('data', (chunk) => {
+      output += chunk;
+    });
+    const port = await vi.waitUntil(() => / -P (\d+) /.exec(output)?.[1], { timeout: 60_000 });
+    const size = ['--concurrency=2', '--transfers-per-second=5'];
+    const target = [`--target=mysql://root@127.0.0.1:${port}`, '--no-config', '--seed=1'];
+    const run = [PROGRAM, 'run', 'ledger', ...target, ...size, ...runFlags, '--json', '--quiet'];
+    return JSON.parse((await execa(process.execPath, run, options)).stdout);
+  } finally {
+    server.kill();
+    await server;
+  }
+}
+
+/** Transfers fit this quota, and the verification does not. */
+const BREACHING = ['--accounts=3000', '--run-time=1s', '--quota-probe=off', '--mem-quota=300KB'];
+
+const checkOf = ({ checks }: RunSummary, name: string) => checks.find((each) => each.name === name);
+
+test.concurrent('on v8.5.0 the run is valid and counts its breaches', async () => {
+  const summary = await runAgainst([], ['--accounts=3000', '--run-time=3s']);
+  expect(summary.verdict).toBe('valid');
+  expect(summary.coverage?.breaches.spilled).toBeGreaterThan(0);
+  expect(summary.coverage?.breaches.cancelled).toBeGreaterThan(0);
+  expect(checkOf(summary, 'quota.clean-cancel')).toMatchObject({ exercised: true });
+  expect(checkOf(summary, 'quota.overshoot')).toMatchObject({ exercised: false });
+});
+
+test.concurrent('on v5.5.0-nightly a breach of --mem-quota makes the run invalid', async () => {
+  const summary = await runAgainst(['--tidb-version=v5.5.0-nightly'], BREACHING);
+  expect(summary).toMatchObject({ verdict: 'invalid', exitCode: 1 });
+  expect(checkOf(summary, 'quota.no-panic')?.cause).toContain('Out Of Memory Quota!');
+});
+
+test.concurrent('a server whose cancellation ends the transaction is invalid', async () => {
+  const summary = await runAgainst(
+    ['--bug=mem.cancelEndsTransaction'],
+    ['--accounts=300', '--run-time=1s'],
+  );
+  expect(checkOf(summary, 'quota.clean-cancel')?.verdict).toBe('invalid');
+});

@@ -1,0 +1,189 @@
+import { formatFlags } from '../../../base/format-command.ts';
+import { UsageError } from '../../../base/usage-error.ts';
+import { type Case, type CaseKind, capabilitiesOf } from '../../../cases/index.ts';
+import type { ServerAccess } from '../../../cases/memory/server-access.ts';
+import type { AvoidedDefect } from '../../../cases/shared/target-context.ts';
+import { Rng } from '../../../cluster/sim/rng.ts';
+import { caseFor } from '../../../runner/phases/case-for.ts';
+import type { Observer, PhasesInput } from '../../../runner/phases/input-and-result.ts';
+import { panicPolicyOf } from '../../../runner/phases/panic-policy.ts';
+import { decidePlan } from '../../../runner/settings/decide-plan.ts';
+import { changesSchema, rejectMissingStyles } from '../../../runner/settings/dimensions.ts';
+import type { RunOptions } from '../../../runner/settings/options.ts';
+import { EVIDENCE_SETTINGS } from '../../../runner/settings/setting-groups.ts';
+import { SETTINGS, type Settings } from '../../../runner/settings/settings.ts';
+import { absentDefects, defectsToAvoid } from '../../../runner/settings/target.ts';
+import {
+  assertHasQuota,
+  RESERVED_CONNECTIONS,
+  releaseOf,
+  type ServerVersion,
+  TIDB_ONLY,
+} from '../connect/server-info.ts';
+import { type CarriedPlan, carryOver } from '../fault/carry-over.ts';
+import { foreseenShortfalls } from '../fault/fault-shortfalls.ts';
+import { sessionsOfCase } from '../observe/case-sessions.ts';
+import type { RealWorld } from '../observe/real-world.ts';
+import { openWorld, type WorldRequest } from '../open-world.ts';
+import { type RealTarget, realTarget, withNodesOf } from '../real-target.ts';
+import { withFittedLoad, withKnownPanic } from '../start/settled-options.ts';
+import { RealPhases } from './real-phases.ts';
+
+/** A single client has nobody to conflict with. */
+const MIN_CLIENTS = 2;
+
+export interface RealInput extends PhasesInput {
+  readonly fileText: RealTarget['fileText'];
+  readonly cluster: RealWorld;
+  /** With the choices that depend on the servers. */
+  readonly options: RunOptions;
+}
+
+/**
+ * Options → a run on real servers. Throws a `UsageError` for anything that would make the run test
+ * less than it claims, such as too few connections or a fault that cannot be injected.
+ */
+export async function assembleTarget(
+  requested: RunOptions,
+  observer: Observer,
+  kind?: CaseKind,
+  { isUnattended = false, ...opening }: Pick<WorldRequest, 'isUnattended' | 'out' | 'keeper'> = {},
+): Promise<RealInput> {
+  // A mistake in the case's options is reported before any server is started.
+  const { checksTable, onEmbeddedStore } = capabilitiesOf(caseFor(requested, kind).name);
+  const target = realTarget(requested);
+  const { passwordFile, runTimeUs } = requested;
+  const schemaChanges = changesSchema(requested)
+    ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
+    : undefined;
+  const { plan, losses } = planOn(target, requested);
+  const say = (text: string): void => observer.say(text);
+  const world = await openWorld({
+    target,
+    passwordFile,
+    plan,
+    checksTable: checksTable || schemaChanges !== undefined,
+    isUnattended,
+    ...opening,
+    evidence: requested,
+    checkServer: (version, connections) =>
+      caseOnServer(requested, kind, version, connections, isUnattended),
+    say,
+    stopping: () => observer.stopping() || observer.finishing?.() === 'interrupt',
+  });
+  const { fitted, rate } = await withFittedLoad(requested, world.source, say).catch(
+    async (error: unknown) => {
+      await world.stop();
+      throw error;
+    },
+  );
+  const options = isUnattended ? withKnownPanic(fitted, world.version) : fitted;
+  const workload = caseOnServer(options, kind, world.version, world.source.room, true);
+  if (onEmbeddedStore && world.version.hasEmbeddedStore)
+    observer.say(`warning: ${onEmbeddedStore}`);
+  const foreseen = [...losses, ...foreseenShortfalls(options, plan, world.omitted)];
+  for (const line of foreseen) observer.say(`warning: ${line}`);
+  const omitted = new Set(world.omitted.map(({ fault }) => fault));
+  const phases = new RealPhases(world, target.isDisposable, options, foreseen, say, rate);
+  return {
+    fileText: target.fileText,
+    options,
+    cluster: world,
+    faults: world,
+    version: world.version.name,
+    target: phases,
+    source: sessionsOfCase(world, options.memory.memQuotaBytes, phases.journal),
+    reports: world.reports,
+    context: {
+      ...target.context,
+      verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
+      avoidedDefects: defectsOfRun(target, world.version, options),
+      absentDefects: absentDefects(target, world.version.name),
+    },
+    rate,
+    ...panicPolicyOf(options),
+    server: accessFor(workload, world, target, options),
+    expectedFindings: options.expectedFindings,
+    case: workload,
+    schemaChanges,
+    plan: { faults: plan.faults.filter((fault) => !omitted.has(fault)) },
+    runTimeUs,
+    random: (label) => new Rng(options.seed, label),
+    observer,
+  };
+}
+
+/** Only a schema change leaves an index incomplete. */
+function defectsOfRun(
+  target: RealTarget,
+  version: ServerVersion,
+  options: RunOptions,
+): AvoidedDefect[] {
+  const defects = defectsToAvoid(target, version.name, options.expectedFindings);
+  return changesSchema(options) ? defects : defects.filter((one) => one !== 'incomplete index');
+}
+
+/** Only a cluster that the flags describe has the nodes of a simulated run. */
+function planOn(target: RealTarget, options: RunOptions): CarriedPlan {
+  const plan = decidePlan(withNodesOf(target, options));
+  const { problemWith, topology } = target;
+  const maybeSimulated = options.plan !== undefined && topology === 'flags';
+  return maybeSimulated && problemWith ? carryOver(plan, problemWith) : { plan, losses: [] };
+}
+
+/** A search may damage its server, so it joins other clients only where that is disposable. */
+function accessFor(
+  workload: Case,
+  { contract }: RealWorld,
+  target: RealTarget,
+  options: RunOptions,
+): ServerAccess | undefined {
+  if (capabilitiesOf(workload.name).searchesMemory)
+    return contract?.exclusiveAccess(options.memory);
+  return workload.usesServer && target.isDisposable
+    ? contract?.sharedAccess(options.memory)
+    : undefined;
+}
+
+/**
+ * The case of a run, with no more clients than the server accepts. Throws a `UsageError` if the
+ * options ask for more than the server can do.
+ */
+export function caseOnServer(
+  options: RunOptions,
+  kind: CaseKind | undefined,
+  version: ServerVersion,
+  connections: number,
+  isUnattended = false,
+): Case {
+  if (capabilitiesOf(options.case).searchesMemory) assertHasQuota(version);
+  assertSupported({ ...options, ...options.caseOverrides, ...options.memory }, version);
+  rejectMissingStyles(options.caseOverrides.txnStyles, releaseOf(version));
+  const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
+  const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
+  if (wanted > connections && (connections < MIN_CLIENTS || isFixed)) {
+    throw tooFewConnections(connections, wanted);
+  }
+  const caseOverrides = {
+    ...options.caseOverrides,
+    ...(wanted > connections && { concurrency: connections }),
+  };
+  const tidbVersion = version.product === 'TiDB' ? version.name : '';
+  return caseFor({ ...options, caseOverrides }, kind, tidbVersion);
+}
+
+function tooFewConnections(free: number, wanted: number): UsageError {
+  const advice = free >= MIN_CLIENTS ? `add ${formatFlags({ concurrency: free })}, or ` : '';
+  return new UsageError(
+    `the server has ${free + RESERVED_CONNECTIONS} connections left and the run needs ` +
+      `${wanted + RESERVED_CONNECTIONS}: ${advice}raise its max_connections`,
+  );
+}
+
+function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
+  const setting = [...TIDB_ONLY, ...EVIDENCE_SETTINGS].find(
+    (each) => (overrides[each] ?? 'off') !== 'off',
+  );
+  if (product === 'TiDB' || setting === undefined) return;
+  throw new UsageError(`--${SETTINGS[setting].flag} needs TiDB, but the server is ${name}`);
+}

@@ -1,0 +1,62 @@
+import { capabilitiesOf } from '../../../cases/index.ts';
+import {
+  type RunOptions,
+  resolveOptions,
+  settingsFor,
+  without,
+} from '../../../runner/settings/options.ts';
+import {
+  CLUSTER_SETTINGS,
+  COMMIT_SETTINGS,
+  MEMORY_SETTINGS,
+} from '../../../runner/settings/setting-groups.ts';
+import type { SettingName, Settings } from '../../../runner/settings/settings.ts';
+import { targetOf } from '../../../runner/settings/target.ts';
+import { withDimensions } from '../../../runner/soak/generate/dimensions.ts';
+import { withPins } from '../../../runner/soak/generate/draws.ts';
+import type { Swarm } from '../../../runner/soak/swarm.ts';
+import { TIDB_ONLY } from '../connect/server-info.ts';
+import { nemesisProblem } from '../nemesis-support.ts';
+import { realTarget, withNodesOf } from '../real-target.ts';
+import { generateLocal } from './local-cluster.ts';
+import { withLocalLoad } from './local-load.ts';
+
+/** Generated settings that only limit the cost of a simulated run or select its isolation check. */
+const SIMULATED: readonly SettingName[] = [
+  'preset',
+  'scaleDenominator',
+  'transfersPerSecond',
+  'intervalUs',
+  'readLock',
+  ...MEMORY_SETTINGS,
+  // A plan names the nodes, and real servers have limits and a version of their own.
+  ...CLUSTER_SETTINGS.filter((name) => !COMMIT_SETTINGS.some((each) => each === name)),
+  // The server's own version decides.
+  'quotaProbe',
+];
+
+/** The options of a seed on real servers: its generated settings, minus the unsupported ones. */
+export function onTarget(
+  seed: string,
+  name: string,
+  generated: Settings,
+  swarm: Swarm,
+): RunOptions {
+  const { pins, product } = swarm;
+  const unsupported = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
+  const dropped = unsupported.filter((setting) => !(setting in pins));
+  const supported = without(settingsFor(targetOf(pins), generated), dropped);
+  const isDense = swarm.allowsMix && !capabilitiesOf(name).searchesMemory;
+  const faulted = isDense ? withPins(generateLocal(seed, supported, swarm), pins) : supported;
+  const varied = withDimensions(seed, name, faulted, swarm);
+  const chosen = isDense ? withPins(withLocalLoad(seed, name, varied, swarm), pins) : varied;
+  const options = resolveOptions(name, chosen, () => seed);
+  return withNodesOf(realTarget(options), options);
+}
+
+/** The nemeses that the target supports. */
+export function possibleOn(options: RunOptions, nemeses: readonly string[]): string[] {
+  if (options.topology === undefined) return [];
+  const target = realTarget(options);
+  return nemeses.filter((name) => nemesisProblem(name, target, options) === undefined);
+}

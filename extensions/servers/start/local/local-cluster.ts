@@ -1,0 +1,112 @@
+import { dependsOnRelease, firstReleaseWith, hasFeature } from '../../../../base/releases.ts';
+import { SECOND_US } from '../../../../base/time-units.ts';
+import { UsageError } from '../../../../base/usage-error.ts';
+import { capabilitiesOf } from '../../../../cases/index.ts';
+import { type Topology, topologyOf } from '../../../../nemesis/faults/targets.ts';
+import { DEFAULTS } from '../../../../runner/settings/defaults.ts';
+import { parseSwitches } from '../../../../runner/settings/dimensions.ts';
+import { VARIABLES } from '../../../../runner/settings/options.ts';
+import { BYTES } from '../../../../runner/settings/scalar.ts';
+import { NODE_COUNTS } from '../../../../runner/settings/setting-groups.ts';
+import { SETTINGS } from '../../../../runner/settings/settings.ts';
+import { MAX_COUNT } from '../../process/cluster-file.ts';
+import type { ServerOptions } from '../servers.ts';
+import { findBinaries, type ServerBinary } from './binaries.ts';
+import { localFileText } from './local-file.ts';
+import type { LocalSettings } from './server-configs.ts';
+import { versionMismatch } from './version-mismatch.ts';
+
+/** TiDB raises a lower value to these, with only a warning. */
+const LEAST_GC_LIFETIME_US = 600 * SECOND_US;
+const LEAST_SERVER_LIMIT_BYTES = 512 * 2 ** 20;
+
+const PLACEHOLDER: ServerBinary = { path: 'not-installed' };
+const PLACEHOLDERS = { tidb: PLACEHOLDER, storage: { pd: PLACEHOLDER, tikv: PLACEHOLDER } };
+
+export interface LocalCluster {
+  readonly fileText: string;
+  readonly tidbVersion: string | undefined;
+  /** In the order of the simulation, so that a seed aims at the same nodes. */
+  readonly nodes: Topology;
+  /** The lines that say what is being started. */
+  readonly notices: readonly string[];
+  /** A likely reason if they do not start. */
+  readonly startAdvice: string | undefined;
+}
+
+/** Throws a `UsageError` for a missing binary, and for a setting that the servers would ignore. */
+export function localCluster(options: ServerOptions): LocalCluster {
+  const settings: LocalSettings = { ...DEFAULTS, memory: {}, ...options };
+  rejectOutOfRange(settings);
+  const binaries = options.isOnlyListed
+    ? PLACEHOLDERS
+    : findBinaries(options.tidbVersion, needsStorage(options, settings));
+  const { tidb, storage } = binaries;
+  rejectMissingVariables(settings, tidb);
+  const notices = storage
+    ? [
+        `starting ${settings.pd} × ${describe(storage.pd)}`,
+        `starting ${settings.tikv} × ${describe(storage.tikv)}`,
+        `starting ${settings.tidb} × ${describe(tidb)}`,
+      ]
+    : [
+        `starting ${describe(tidb)} alone, on its embedded storage; for a cluster: tiup install pd tikv`,
+      ];
+  return {
+    fileText: localFileText(binaries, settings),
+    tidbVersion: tidb.version,
+    notices,
+    startAdvice: versionMismatch(binaries),
+    nodes: topologyOf(storage ? settings : { tidb: 1, tikv: 0, pd: 0 }),
+  };
+}
+
+/** Memory control is all in TiDB, and commands without a case test only that. */
+function needsStorage({ case: name }: ServerOptions, settings: LocalSettings): boolean {
+  if (name !== undefined && !capabilitiesOf(name).searchesMemory) return true;
+  const { maxReplicas, background } = settings;
+  return (
+    NODE_COUNTS.some((kind) => settings[kind] !== DEFAULTS[kind]) ||
+    (maxReplicas ?? background) !== undefined
+  );
+}
+
+function rejectOutOfRange(settings: LocalSettings): void {
+  const excess = NODE_COUNTS.find((kind) => settings[kind] > MAX_COUNT);
+  if (excess !== undefined) {
+    throw new UsageError(
+      `--${SETTINGS[excess].flag}: expected at most ${MAX_COUNT} with --target=local`,
+    );
+  }
+  if ((settings.background?.gcLifeTimeUs ?? Infinity) < LEAST_GC_LIFETIME_US) {
+    throw new UsageError("--gc-life-time: below TiDB's minimum: use 10m or more");
+  }
+  if (
+    (BYTES.parse(settings.memory.serverMemoryLimit ?? '') || Infinity) < LEAST_SERVER_LIMIT_BYTES
+  ) {
+    throw new UsageError("--server-memory-limit: below TiDB's minimum: use 512MB or more");
+  }
+}
+
+function rejectMissingVariables(
+  { memory, tidbSwitches }: LocalSettings,
+  { version }: ServerBinary,
+): void {
+  for (const [name] of parseSwitches(tidbSwitches)) {
+    if (hasFeature(version, name)) continue;
+    throw new UsageError(
+      `--tidb-switches: TiDB ${version} has no ${name}: leave it out, or use ${firstReleaseWith(name)} or later`,
+    );
+  }
+  for (const [name, variable] of Object.entries(VARIABLES)) {
+    if (!(name in memory) || !dependsOnRelease(variable) || hasFeature(version, variable)) continue;
+    const { flag } = SETTINGS[name as keyof typeof VARIABLES];
+    throw new UsageError(
+      `--${flag}: TiDB ${version} has no ${variable}: leave out this flag, or use ${firstReleaseWith(variable)} or later`,
+    );
+  }
+}
+
+function describe({ path, version }: ServerBinary): string {
+  return version === undefined || path.includes(version) ? path : `${path} (${version})`;
+}

@@ -1,0 +1,62 @@
+/** What the mock of `tidb-server` has beyond a served simulation. */
+import { spawn } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
+import { connect, createServer } from 'node:net';
+import { PROGRAM } from '../../../testing/commands/program.ts';
+import { freePorts } from '../../../testing/programs/free-ports.ts';
+import { OWNER_TABLE } from '../connect/test-database.ts';
+import { recordedFiring } from './recordings.ts';
+
+const HEADER_BYTES = 4;
+
+/** Statements that the simulation lacks, and others with a result of the same form. */
+const REWRITES: readonly (readonly [RegExp, string])[] = [
+  [/(?:REPLACE|INSERT IGNORE) INTO mysql\.tidb .*/, 'SELECT 1'],
+  [/ADMIN CHECKSUM TABLE `(\w+)`.*/, "SELECT DATABASE(), '$1', 0, COUNT(*) FROM $1"],
+  [/'(?:prefer-leader|closest-\w+)'/, "'follower'"],
+  [/(?<=SELECT )\/\*\+ [^*]*(?:SET_VAR\(ti(?:kv|db_\w+_paging)|IGNORE_PLAN).*?\*\//, ''],
+  [/SET tidb_skip_isolation.*/, 'SELECT 1'],
+  [/START TRANSACTION WITH .*/, 'BEGIN'],
+  // A read at a given timestamp fails, as if its snapshot were unavailable.
+  [
+    /(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/,
+    `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`,
+  ],
+  [/TIDB_PARSE_TSO\(\d+\)/, 'NULL'],
+];
+
+const failpoints = new Map<string, string>();
+
+export async function serveSql(port: number, logFile: string): Promise<void> {
+  const [inner = 0] = await freePorts(1);
+  spawn(process.execPath, [PROGRAM, 'serve', `--port=${inner}`, '--seed=1'], { stdio: 'ignore' });
+  createServer({ noDelay: true }, (client) => {
+    const server = connect({ port: inner, host: '127.0.0.1', noDelay: true });
+    server.on('error', () => client.destroy()).pipe(client);
+    client.on('error', () => {}).on('close', () => server.destroy());
+    client.on('data', (packet: Buffer) => {
+      if (failpoints.has('/tikvclient/beforeCommit') && packet.includes('COMMIT'))
+        appendFileSync(logFile, `${recordedFiring(/delay before commit/)}\n`);
+      server.write(rewritten(packet));
+    });
+  }).listen(port, '127.0.0.1');
+}
+
+/** As in http.go of pingcap/failpoint. */
+export function serveFailpoints(address: string): void {
+  createHttpServer(async (request, response) => {
+    const name = String(request.url);
+    if (request.method === 'PUT') failpoints.set(name, (await request.toArray()).join(''));
+    response.writeHead(request.method === 'PUT' || failpoints.delete(name) ? 204 : 400).end();
+  }).listen(Number(address.split(':')[1]), '127.0.0.1');
+}
+
+function rewritten(packet: Buffer): Buffer {
+  const text = packet.toString('latin1');
+  const result = REWRITES.reduce((sql, rewrite) => sql.replace(...rewrite), text);
+  if (result === text) return packet;
+  const changed = Buffer.from(result, 'latin1');
+  changed.writeUIntLE(changed.length - HEADER_BYTES, 0, 3);
+  return changed;
+}

@@ -1,0 +1,139 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import axe from 'axe-core';
+import type { BrowserContextOptions, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { MEMORY_OPERATORS } from '../../checker/contract/operators.ts';
+import { shareBrowser } from '../../testing/programs/shared-browser.ts';
+import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../../testing/samples/sample-failure.ts';
+import { sampleReport } from '../../testing/samples/sample-report.ts';
+import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
+import { buildPage } from '../../tools/build/build-page.ts';
+import type { RunReport } from '../model/run-report.ts';
+import { renderHtml } from './html.ts';
+import { renderReproductionHtml } from './reproduction-html.ts';
+
+const withPage = shareBrowser();
+
+/** Accessibility violations that axe finds, each with its first element. Runs in the browser. */
+const FINDINGS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =>
+  violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
+
+let folder = '';
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'wavetank-access-'));
+  const template = await buildPage();
+  const valid = sampleReport({ verdict: 'valid', hours: 0.2 });
+  writeFileSync(join(folder, 'failure.html'), renderHtml(fullReport(), template));
+  writeFileSync(join(folder, 'valid.html'), renderHtml(valid, template));
+  writeFileSync(join(folder, 'typical.html'), renderHtml(sampleFailure(), template));
+  writeFileSync(join(folder, 'findings.html'), renderHtml(withFindings(valid), template));
+  const comparison = renderReproductionHtml(sampleReproduction(), await buildPage('reproduction'));
+  writeFileSync(join(folder, 'reproduction.html'), comparison);
+});
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** A report with every kind of evidence, and with the long texts of real runs. */
+function fullReport(): RunReport {
+  const { summary, memory, ...rest } = sampleFailure({ rows: SAMPLE_ROWS, wait: SAMPLE_WAIT });
+  const row = 'ledger_accounts(acc641, 1247548560435413657)';
+  const step = {
+    who: '#7, client 3',
+    node: 'tidb-0',
+    atUs: 1e6,
+    untilUs: 2e6,
+    failed: true,
+    sql: `SELECT ${'balance, '.repeat(40)}id FROM ledger_accounts`,
+    answer: 'Lost connection',
+    requests: [{ atUs: 1.5e6, store: 'tikv-1', text: `committed ${row}`, sign: 'commit' as const }],
+    data: [{ row: 'balance=100', lockedBy: '#7, client 3' }],
+  };
+  const plan = { columns: ['id', 'operator info'], rows: [['└─Sort_2', 'test.a.b, '.repeat(40)]] };
+  const answers = ['(6029, 6078, 0, 27712591355674938406256)', '(6049, 0)'] as const;
+  return {
+    ...rest,
+    summary: { ...summary, runDir: `/${'home/somebody/'.repeat(8)}store` },
+    ...(memory?.worst && {
+      memory: { ...memory, worst: { ...memory.worst, isCulprit: true, answers } },
+    }),
+    retraced: { ops: [7], rows: [row], steps: [step], plan },
+  };
+}
+
+/** A report with an unknown and a known finding, and every operator in its matrix. */
+function withFindings(report: RunReport): RunReport {
+  const statement = { sql: 'SELECT a FROM t ORDER BY a', quotaBytes: 4096 };
+  const unknown: ContractFinding = {
+    signature: 'hang: sortexec.SortExec.Close',
+    parts: { kind: 'hang', symptom: 'sortexec.SortExec.Close' },
+    name: 'hang',
+    kind: 'hang',
+    rule: 'quota.ends',
+    count: 3,
+    firstAtUs: 0,
+    isExpected: false,
+    expected: 'an end',
+    observed: 'no end',
+    ...statement,
+    scenario: { setup: [], settings: [], past: [], protocol: 'cursor', ...statement },
+  };
+  const known = { ...unknown, name: 'known', knownDefect: { description: 'It hangs.', issue: 7 } };
+  const facts = { count: 100, firstAtUs: 0, signatures: [unknown.signature] };
+  const matrix = MEMORY_OPERATORS.flatMap((operator) =>
+    (['quota', 'KILL', 'full storage'] as const).flatMap((event) =>
+      ['completed', 'cancelled', 'hung'].map((ending) => ({ operator, event, ending, ...facts })),
+    ),
+  );
+  const origin = { version: 'TiDB v8.5.0', build: '', quotedFolder: 'run', command: '' };
+  const findings = [unknown, { ...known, signature: 'hang: other.Frame' }];
+  return {
+    ...report,
+    contract: { findings, matrix, unreachedOperators: [], notExamined: [], origin },
+  };
+}
+
+function on<T>(name: string, options: BrowserContextOptions, use: (page: Page) => Promise<T>) {
+  return withPage(async (page) => {
+    await page.goto(pathToFileURL(join(folder, `${name}.html`)).href);
+    await page.locator('canvas').nth(1).waitFor();
+    return use(page);
+  }, options);
+}
+
+describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.html', (name) => {
+  it('has no axe violations in either theme, and fits a phone screen', async () => {
+    await on(name, {}, async (page) => {
+      await page.evaluate(axe.source);
+      for (const colorScheme of ['light', 'dark'] as const) {
+        await page.emulateMedia({ colorScheme });
+        expect(await page.evaluate(FINDINGS), colorScheme).toEqual([]);
+      }
+      await page.setViewportSize({ width: 390, height: 844 });
+      const width = () => page.evaluate('document.documentElement.scrollWidth');
+      await expect.poll(width, { timeout: 30_000 }).toBe(390);
+    });
+  });
+});
+
+it('findings begin with a table of their triggers, and their matrix fits one screen', async () => {
+  await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
+    expect(await page.locator('.findings-table tbody tr').allTextContents()).toEqual([
+      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*new$/),
+      expect.stringMatching(/other\.Frame.*known: issue 7$/),
+    ]);
+    expect((await page.locator('#coverage').boundingBox())?.height).toBeLessThan(900);
+    expect(await page.locator('.matrix tbody tr').count()).toBe(MEMORY_OPERATORS.length);
+  });
+});
+
+it('a failure prints on at most three pages', async () => {
+  const pdf = await on('typical', {}, (page) => page.pdf({ format: 'A4' }));
+  const pages = pdf.toString('latin1').match(/\/Type\s*\/Page\b/g) ?? [];
+  expect(pages.length).toBeGreaterThan(0);
+  expect(pages.length).toBeLessThanOrEqual(3);
+});

@@ -1,0 +1,22 @@
+import { count, counted } from '../../base/counted.ts';
+import { clock, clockMs } from '../../base/virtual-time.ts';
+import type { ViolationWindow } from '../model/run-report.ts';
+
+/**
+ * The time that the log lines of a page cover. Of too many lines in the window of a violation, a
+ * report keeps the nearest, which on real servers may span only a second or two.
+ */
+export function describeLogExtent(
+  { logs, logsOmitted }: Pick<ViolationWindow, 'logs' | 'logsOmitted'>,
+  around: Pick<ViolationWindow, 'fromUs' | 'untilUs'> | undefined,
+): string {
+  const lines = counted(logs.length, 'line');
+  const whole = around
+    ? `from ${clock(around.fromUs)} to ${clock(around.untilUs)}`
+    : 'of the whole run';
+  if (logsOmitted === 0) return `${lines} ${whole}.`;
+  const rest = `The run folder has ${count(logsOmitted)} more`;
+  if (!around) return `${lines} ${whole}, with frequent messages sampled. ${rest} of that time.`;
+  const [from, until] = [logs[0], logs.at(-1)].map((line) => clockMs(line?.atUs ?? 0));
+  return `${lines} from ${from} to ${until}. ${rest} ${whole}.`;
+}

@@ -1,0 +1,46 @@
+/** Links into a report: `#logs&t=11.073123&event=12&range=10..12`, with times in seconds. */
+import type { TimeWindow } from '../drawing/downsample.ts';
+
+/** A position of the time cursor. */
+export interface Moment {
+  readonly atUs: number;
+  /** Index of a row of the sequence diagram, because several can have the same time. */
+  readonly event?: number | undefined;
+}
+
+export interface Place {
+  readonly section?: string | undefined;
+  readonly moment?: Moment | undefined;
+  readonly range?: TimeWindow | undefined;
+}
+
+const seconds = (us: number): number => Math.round(us) / 1e6;
+
+export function formatPlace({ section, moment, range }: Place): string {
+  const parts = [
+    section,
+    moment && `t=${seconds(moment.atUs)}`,
+    moment?.event !== undefined && `event=${moment.event}`,
+    range && `range=${seconds(range.fromUs)}..${seconds(range.toUs)}`,
+  ];
+  return `#${parts.filter(Boolean).join('&')}`;
+}
+
+/** Reads the fragment of a URL. Parts that it does not understand are ignored. */
+export function parsePlace(fragment: string): Place {
+  const fields = new URLSearchParams(fragment.replace(/^#/, ''));
+  const atUs = microseconds(fields.get('t'));
+  const [fromUs, toUs] = (fields.get('range') ?? '').split('..').map(microseconds);
+  const event = /^\d+$/.test(fields.get('event') ?? '') ? Number(fields.get('event')) : undefined;
+  return {
+    section: [...fields].find(([, value]) => value === '')?.[0],
+    moment: atUs === undefined ? undefined : { atUs, event },
+    range: fromUs === undefined || toUs === undefined ? undefined : { fromUs, toUs },
+  };
+}
+
+/** Seconds, or a time as the report prints it: `0:37:12.123`. */
+function microseconds(text: string | null): number | undefined {
+  if (text === null || !/^(\d+:){0,2}\d+(\.\d+)?$/.test(text)) return undefined;
+  return Math.round(text.split(':').reduce((sum, part) => sum * 60 + Number(part), 0) * 1e6);
+}

@@ -1,0 +1,90 @@
+/** The rows of a run: those of its checks, and the remarks that only a single run has. */
+import { counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
+import type { RunReport } from '../model/run-report.ts';
+import { expectedIn } from '../wording/expected.ts';
+import { growthLines, uncheckedLeaks } from '../wording/growth-lines.ts';
+import { wordingOf } from '../wording/target-wording.ts';
+import { isNotExercised } from './check-counts.ts';
+import { exceptionOf } from './result-counters.ts';
+import { describeChecks, notCheckedRow, rowWith, violationsByRow } from './result-rows.ts';
+import { hasEndedAtViolation } from './standing.ts';
+
+type Reported = Pick<RunReport, 'summary' | 'checks' | 'running' | 'remarks'>;
+
+/** More checks than this are counted instead of named. */
+const CHECKS_NAMED = 4;
+
+/** Empty for a run without counters. */
+export function rowsOfRun(report: Reported): ResultRow[] {
+  const { summary, checks, running } = report;
+  const { counters, violations = [] } = summary;
+  if (counters === undefined) return [];
+  const { rows, gaps } = describeChecks({
+    // No check is decided before the end.
+    counters: running ? { ...counters, rows: {} } : counters,
+    violations: violationsByRow([{ counters, violations }]),
+    expectedPanics: expectedIn(checks).length === 0 ? wordingOf(summary).expectedPanics : undefined,
+  });
+  // The findings have a list of their own.
+  const expected = expectedIn(checks).filter(
+    (one) => !summary.findings?.some(({ signature }) => signature === one),
+  );
+  const soFar = [
+    ...rows.map((row) => withRemarks(row, report)),
+    ...rowWith('growth', growthLines(summary.servers?.growth)),
+    ...rowWith('expected', [expected.join('; ')]),
+  ];
+  if (running) return soFar;
+  const unexercised = checks.filter((check) => isNotExercised(check) && !check.isCutShort);
+  const notChecked = notCheckedRow(
+    [...gaps, uncheckedLeaks(checks), wordingOf(summary).gap],
+    unexercised.map(({ name }) => name),
+  );
+  return [...soFar, ...undecidedRows(checks), withRecoveryReason(notChecked, report)];
+}
+
+function withRemarks(row: ResultRow, { remarks }: Reported): ResultRow {
+  const { loaded, memory, faults = [] } = remarks ?? {};
+  if (row.name === 'money' && loaded) return withDetail(row, `the table began with ${loaded}`);
+  if (row.name === 'memory' && memory) return { ...row, lines: [...row.lines, memory] };
+  return row.name === 'faults' ? { ...row, lines: [...row.lines, ...faults] } : row;
+}
+
+function withRecoveryReason(row: ResultRow, { summary }: Reported): ResultRow {
+  const last = summary.recovery?.findLast(({ reason }) => reason !== undefined);
+  if (last === undefined) return row;
+  const rates = `${last.load.perSecond} operations/s, undisturbed ${last.baseline.perSecond}`;
+  return withDetail(row, `throughput was not judged: ${last.reason} (${rates})`);
+}
+
+function withDetail(row: ResultRow, detail: string): ResultRow {
+  return { ...row, details: [...(row.details ?? []), detail] };
+}
+
+/** An exception is always stated, because it is a defect of Wavetank or of a user's check. */
+function undecidedRows(checks: Reported['checks']): ResultRow[] {
+  const failed = checks.filter((check) => exceptionOf(check) !== undefined);
+  const exceptions = [...groupBy(failed, (check) => exceptionOf(check) ?? '')].map(
+    ([text, same]) => `${namesOf(same)}: ${text}`,
+  );
+  const others = checks.filter(
+    (check) => check.verdict === 'unknown' && !check.isCutShort && !failed.includes(check),
+  );
+  const { length: cutShort } = checks.filter(({ isCutShort }) => isCutShort);
+  const open = hasEndedAtViolation(checks)
+    ? `${counted(others.length, 'check')}, because the violation ended the run`
+    : namesOf(others);
+  return rowWith('undecided', [
+    ...exceptions,
+    others.length > 0 && open,
+    cutShort > 0 && `${counted(cutShort, 'check')}, because of an expected violation`,
+  ]);
+}
+
+function namesOf(checks: Reported['checks']): string {
+  const names = checks.slice(0, CHECKS_NAMED).map(({ name }) => name);
+  const more = checks.length > CHECKS_NAMED ? ` and ${checks.length - CHECKS_NAMED} more` : '';
+  return names.join(', ') + more;
+}

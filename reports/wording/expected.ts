@@ -1,0 +1,34 @@
+/** The wording of expected violations, and of the way to accept one. Runs and soaks share it. */
+
+import type { ReportedCheck } from '../model/run-report.ts';
+import type { FailureAdvice } from '../model/run-summary.ts';
+import { oneLine } from '../terminal/terminal.ts';
+
+export const WAVETANK_DEFECT =
+  'This is a defect of Wavetank, not of TiDB: a built-in case failed on the simulation without a seeded or modelled defect.';
+
+/** It must not seem that the entries would also accept what is never offered, such as lost data. */
+export function howToAccept({ unexpected = [], acceptable = [] }: FailureAdvice): string {
+  const what = acceptable.length < unexpected.length ? 'the lesser failures' : 'it';
+  return `To accept ${what}, append these lines to the configuration`;
+}
+
+/** A YAML key with its list. The lines must be neither wrapped nor indented. */
+export function entryLines(entries: readonly string[]): string[] {
+  return ['expected-findings:', ...entries.map((entry) => `  - ${oneLine(JSON.stringify(entry))}`)];
+}
+
+export function acceptLines(advice: FailureAdvice): string[] {
+  return advice.acceptable ? [`${howToAccept(advice)}:`, ...entryLines(advice.acceptable)] : [];
+}
+
+/** The signatures of the expected violations of a run. */
+export function expectedIn(checks: readonly Pick<ReportedCheck, 'expected'>[]): string[] {
+  const all = checks.flatMap(({ expected = [] }) => expected);
+  return [...new Set(all.map(({ signature }) => signature))];
+}
+
+/** Empty if the check had no expected violation. */
+export function describeExpected({ expected = [] }: ReportedCheck): string {
+  return expected.map(({ signature, cause }) => `expected "${signature}": ${cause}`).join('; ');
+}

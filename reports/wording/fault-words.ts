@@ -1,0 +1,41 @@
+import { span } from '../../base/virtual-time.ts';
+import type { FaultRecord, PlannedFault } from '../../nemesis/faults/fault.ts';
+
+/** A fault with its parameters: `skew offset=-145 ms`, `shuffle-leader-scheduler`. */
+export function describeFault(kind: string, parameters: PlannedFault['parameters'] = {}): string {
+  const { [kind]: name = kind, ...others } = parameters;
+  const values = Object.entries(others).map(([key, value]) =>
+    key.endsWith('Us') && typeof value === 'number'
+      ? `${key.slice(0, -2)}=${value < 0 ? '-' : ''}${span(Math.abs(value))}`
+      : `${key}=${value}`,
+  );
+  return [name, ...values].join(' ');
+}
+
+const NOUNS: Readonly<Record<string, string>> = {
+  power_cut: 'power cut of',
+  skew: 'clock skew of',
+  strobe: 'clock strobe of',
+  slow_disk: 'slow disk of',
+  stall_disk: 'disk stall of',
+  schema_change: 'schema change of',
+  point: 'fault point',
+};
+
+/** `kill`, `clock skew`. */
+export function nounOfFault(kind: string): string {
+  return NOUNS[kind]?.replace(/ of$/, '') ?? kind;
+}
+
+/** `kill tikv-1`, `clock skew of pd-0`, `split of region 7`, `scale-out that added tikv-3`. */
+export function faultInWords({
+  fault,
+  hit,
+  effect,
+}: Pick<FaultRecord, 'fault' | 'hit' | 'effect'>): string {
+  if (fault === 'scheduler') return hit;
+  if (fault === 'schema_change' && effect) return effect;
+  if (fault === 'region_operation') return effect.split(':')[0] || 'an operation on a region';
+  if (fault === 'scale_out') return effect ? `scale-out that ${effect}` : `scale-out of ${hit}`;
+  return `${NOUNS[fault] ?? fault} ${hit}`;
+}
