@@ -12,8 +12,10 @@ import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { intendedBy, withOrigin } from './flags/usage-hints.ts';
 import { HELP_ALL } from './help/help.ts';
+import { planCommand } from './plan/plan-command.ts';
 import { buildProgram } from './program.ts';
-import { planCommand, replayCommand, runCommand } from './run/run-command.ts';
+import { replayCommand } from './replay/replay-command.ts';
+import { runCommand } from './run/run-command.ts';
 import { isSupervised } from './run/supervised-run.ts';
 
 /** Given its arguments and its flags, a command resolves with the exit code. */

@@ -2,8 +2,8 @@ import type { Evidence, InvolvedTransaction } from '../../rules/evidence.ts';
 import type { Message } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
+import { nameOfKey } from '../inspect/name-of-key.ts';
 import type { Key } from '../shared/key.ts';
-import { nameOfKey } from './message-parts.ts';
 
 /** Evidence in the cluster's own terms. By default it is a cause in the component of its rule. */
 export interface Facts

@@ -2,11 +2,13 @@
 
 import { formatSize } from '../../base/size.ts';
 import { type Message, type Part, say, txn } from '../../rules/message.ts';
+import { nameOfKey } from '../inspect/name-of-key.ts';
 import type { Key } from '../shared/key.ts';
 import { physicalMs, virtualUs } from '../shared/timestamp.ts';
 import type { MemoryLeak, Tracker } from '../tidb/index.ts';
 import { TRACKER_NAMES } from '../tidb/language.ts';
 import type { RaftCommand } from '../tikv/command.ts';
+import type { RegionInfo } from '../tikv/request.ts';
 
 /** `85 µs`, `243 ms`, `10.0 s`. */
 export function duration(us: number): string {
@@ -25,11 +27,6 @@ export function older(timestamp: number, newer: number): string {
 export function newerThan(timestamp: number, olderTs: number): string {
   const ms = physicalMs(timestamp) - physicalMs(olderTs);
   return ms > 0 ? `${duration(ms * 1000)} newer than` : 'less than 1 ms newer than';
-}
-
-/** A row or index entry: `ledger_accounts(7)`. */
-export function nameOfKey(key: Key): string {
-  return `${key.space.name}(${key.values.map((value) => value ?? 'NULL').join(', ')})`;
 }
 
 export function keyPart(key: Key): Part {
@@ -91,4 +88,8 @@ export function holderOf(tracker: Tracker, operators: MemoryLeak['operators']): 
 /** Without its plan id. All readers share the code that tracks their responses. */
 export function kindOfHolder(name: string): string {
   return /Reader|LookUp/.test(name) ? 'reader' : name.replace(/[_ ]-?\d+$/, '');
+}
+
+export function epochOf({ epoch }: Pick<RegionInfo, 'epoch'>): string {
+  return `version ${epoch.version}, conf_ver ${epoch.confVer}`;
 }

@@ -1,9 +1,9 @@
 /** The keys and the outcome of a recorded store request, in facts and in words. */
 
 import { clockMs } from '../../base/virtual-time.ts';
-import { nameOfKey } from '../checks/message-parts.ts';
 import type { Lock } from '../mvcc/records.ts';
 import type { Key } from '../shared/key.ts';
+import { nameOfKey } from './name-of-key.ts';
 import type { StoreRequest } from './traffic.ts';
 import type { Truth } from './truth.ts';
 

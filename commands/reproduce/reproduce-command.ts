@@ -1,7 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { reproduceOnServer } from '../../extensions/quota/reproduce/on-server.ts';
-import { renderServerReproduction } from '../../extensions/quota/reproduce/server-reproduction-text.ts';
-import { type RealTarget, realTarget } from '../../extensions/servers/real-target.ts';
+import { reproduceCommandOnServer } from '../../extensions/quota/reproduce/reproduce-on-target.ts';
+import { realTarget } from '../../extensions/servers/real-target.ts';
 import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
@@ -13,52 +12,12 @@ import { oneNamed } from '../../runner/settings/suggest.ts';
 import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
-import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
-import { printResult, sayFor } from '../shared/output.ts';
+import { printResult } from '../shared/output.ts';
 import { reproduce } from './reproduce.ts';
 import { REPRODUCE_DEFAULTS, type ReproduceFlags } from './reproduce-options.ts';
 import { fullScenario, quickScenario } from './scenario.ts';
 import { writeReproduction } from './write-reproduction.ts';
-
-const SIMULATION_FLAGS = [
-  'quick',
-  'seed',
-  'scale',
-  'runTime',
-  'nemesis',
-  'jobs',
-  'timeout',
-] as const;
-
-/** With `--target`: exit code 0 if the server behaves as expected of its version. */
-async function reproduceCommandOnServer(
-  issue: string,
-  target: RealTarget,
-  flags: ReproduceFlags,
-): Promise<number> {
-  const odd = SIMULATION_FLAGS.find((name) => flags[name] !== undefined);
-  if (odd !== undefined) {
-    const flag = odd.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-    throw new UsageError(
-      `--${flag}: only for simulated runs, not with --target: leave it out, or use --target=sim`,
-    );
-  }
-  const stop = new AbortController();
-  const interrupt = new Interrupt(() => stop.abort(), flags.tied);
-  const { passwordFile } = flags;
-  const report = await reproduceOnServer({
-    issue,
-    target,
-    passwordFile,
-    stop: stop.signal,
-    out: await outOf(flags),
-    say: (text) => sayFor(flags)(wrap(text)),
-  }).finally(() => interrupt.dispose());
-  if (report === undefined) return EXIT.unknown;
-  printResult(flags, report, (look) => renderServerReproduction(report, look));
-  return report.asKnown ? EXIT.valid : EXIT.invalid;
-}
 
 const KNOWN = ['32624'];
 

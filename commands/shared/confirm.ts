@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import { UsageError } from '../../base/usage-error.ts';
-import type { ServerOptions } from '../../extensions/servers/start/servers.ts';
 import { printable } from '../../reports/terminal/printable.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
+import type { ServerOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 
 export interface ConfirmFlags {

@@ -4,6 +4,7 @@ import type { Session } from '../../cluster/shared/session.ts';
 import { MysqlSession, type SessionOptions } from '../../runner/mysql-client/mysql-session.ts';
 import { ClientReports } from '../../runner/phases/client-reports.ts';
 import { warn } from '../../runner/run/warn.ts';
+import type { ServerOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { MysqlSource } from '../servers/connect/mysql-source.ts';
 import { assertHasQuota, readServerVersion } from '../servers/connect/server-info.ts';
@@ -14,7 +15,7 @@ import { readEnforcement } from '../servers/observe/contract/server-enforcement.
 import { openEvidence } from '../servers/observe/evidence/open-evidence.ts';
 import { ServerMonitor } from '../servers/observe/evidence/server-monitor.ts';
 import { nameOf } from '../servers/start/addressed-servers.ts';
-import type { ServerOptions, Servers } from '../servers/start/servers.ts';
+import type { Servers } from '../servers/start/servers.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import { guardedViews } from './guard/views.ts';
 import type { QueryFile } from './query-file.ts';

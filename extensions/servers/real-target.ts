@@ -4,7 +4,7 @@ import type { Topology } from '../../nemesis/faults/targets.ts';
 import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import { needsSchemaClient, onServers } from '../../nemesis/schema-changes.ts';
 import type { ClusterAddress } from '../../runner/settings/address.ts';
-import type { RunOptions } from '../../runner/settings/options.ts';
+import type { RunOptions, ServerOptions } from '../../runner/settings/options.ts';
 import { type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { cannotInject, enforce } from './fault/diagnosis.ts';
@@ -21,7 +21,7 @@ import {
 } from './start/existing/servers-file.ts';
 import { localCluster } from './start/local/local-cluster.ts';
 import { StartedServers } from './start/processes/started-servers.ts';
-import type { Opening, ServerOptions, Servers } from './start/servers.ts';
+import type { Opening, Servers } from './start/servers.ts';
 
 /** A target with real servers, including the capabilities that only its file shows. */
 export interface RealTarget extends RunTarget {

@@ -1,6 +1,5 @@
 /** What only repeating a failure shows: its steps on the simulation, a script on real servers. */
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { withFindings } from '../report/render.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { Given } from './load-definitions.ts';
 import type { RunControl } from './run-observer.ts';
@@ -35,16 +34,6 @@ export const explainByReplay: ExplainFailure = async (report, options, request) 
   return withTrace(report, options, control, request.given?.definition);
 };
 
-export const explainByScripts: ExplainFailure = async (report, options, request) => {
-  // The seeds of a soak find the same defects again and again, and have a time limit.
-  if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { shrinkNewFindings } = await import(
-    '../../extensions/servers/findings/shrink-new-findings.ts'
-  );
-  const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
-  return withFindings(report, await shrinkNewFindings(report.contract.findings, options, control));
-};
-
-function isInterrupted(control: RunControl): boolean {
+export function isInterrupted(control: RunControl): boolean {
   return control.stopping() || control.finishing?.() === 'interrupt';
 }

@@ -404,3 +404,10 @@ export function systemVariables(settings: Settings): [name: string, value: strin
   const set = names.filter((name) => settings[name] !== undefined);
   return set.map((name) => [VARIABLES[name], String(settings[name])]);
 }
+
+/** The options that say where real servers are, or how to start them. */
+export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile' | 'profile'>> & {
+  readonly passwordFile?: string | undefined;
+  /** They will not be started, so their binaries need not be installed. */
+  readonly isOnlyListed?: true;
+};

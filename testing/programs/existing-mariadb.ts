@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { openSession } from '../../extensions/servers/connect/health-checks.ts';
+import { openSession } from '../../runner/mysql-client/open-session.ts';
 import { freePorts } from './free-ports.ts';
 import { newMariaDb } from './mariadb-data.ts';
 

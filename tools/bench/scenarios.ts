@@ -4,6 +4,7 @@ import { ledgerOptions } from '../../cases/index.ts';
 import type { Case } from '../../cases/shared/case.ts';
 import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
+import { recordingCost } from '../../extensions/servers/bench/recording-cost.ts';
 import { builtFile } from '../../package-root.ts';
 import { type Observer, type RunState, UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
@@ -29,7 +30,7 @@ import { tryLaws } from './laws/index.ts';
 import { localRun } from './local-run.ts';
 import { longRun, TIPOCKET_ONLY } from './long-run.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
-import { checkingCost, recordingCost } from './timestamp-cost.ts';
+import { checkingCost } from './timestamp-cost.ts';
 
 /** Unpaced transfers without faults. */
 const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };

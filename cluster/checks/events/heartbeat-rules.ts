@@ -2,8 +2,8 @@ import { say } from '../../../rules/message.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import type { Assertions } from '../assertions.ts';
+import { epochOf } from '../message-parts.ts';
 import { isOlder, overlaps } from '../region-predicates.ts';
-import { epochOf } from './region-rules.ts';
 
 /** Regions from the start of a heartbeat's range that are compared with it. */
 const OVERLAPS_EXAMINED = 16;

@@ -3,6 +3,7 @@ import { Collector } from '../../../rules/collector.ts';
 import { guardMethods } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
 import { type ObservedViolation, violationOf } from '../../../rules/violation.ts';
+import { nameOfKey } from '../../inspect/name-of-key.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
@@ -17,14 +18,7 @@ import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
 import { type Assertions, endsRun, InvariantError, InvariantsFailed } from '../assertions.ts';
 import { OwnCauses } from '../causes/own-causes.ts';
 import { type Facts, violationFrom } from '../facts.ts';
-import {
-  borderChange,
-  duration,
-  held,
-  holderOf,
-  kindOfHolder,
-  nameOfKey,
-} from '../message-parts.ts';
+import { borderChange, duration, held, holderOf, kindOfHolder } from '../message-parts.ts';
 import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';

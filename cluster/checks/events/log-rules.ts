@@ -2,7 +2,8 @@ import { say } from '../../../rules/message.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { Assertions } from '../assertions.ts';
-import { epochOf, samePeers } from './region-rules.ts';
+import { epochOf } from '../message-parts.ts';
+import { samePeers } from './region-rules.ts';
 
 /** A region after its latest entry. */
 interface Applied {

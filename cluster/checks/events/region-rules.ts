@@ -3,7 +3,7 @@ import type { Decision } from '../../tikv/index.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { Assertions } from '../assertions.ts';
 import { transactionOf } from '../effects.ts';
-import { keyPart } from '../message-parts.ts';
+import { epochOf, keyPart } from '../message-parts.ts';
 import { contains, isOlder, overlaps } from '../region-predicates.ts';
 
 /** The step that gave a region its new epoch. */
@@ -126,8 +126,4 @@ export function checkWrite(
       transactions: [{ startTs: transactionOf(body), role: 'sent the request' }],
     });
   }
-}
-
-export function epochOf({ epoch }: Pick<RegionInfo, 'epoch'>): string {
-  return `version ${epoch.version}, conf_ver ${epoch.confVer}`;
 }

@@ -4,7 +4,7 @@ import type {
   RegionHeartbeatResponse,
 } from '../../pd/heartbeat.ts';
 import type { PeerInfo, RegionInfo } from '../../tikv/request.ts';
-import { epochOf } from '../events/region-rules.ts';
+import { epochOf } from '../message-parts.ts';
 
 /**
  * Why a step must not be sent to the region as PD knows it, if so. A store refuses most such steps,

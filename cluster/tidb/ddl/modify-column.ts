@@ -13,11 +13,11 @@ import { localType, nowFor, toSessionZone } from '../executor/expression/dates/z
 import { fromStored, toStored } from '../executor/expression/value.ts';
 import { applySqlMode } from '../executor/write/assign.ts';
 import { type ConversionIssue, convert } from '../executor/write/fit.ts';
-import { collationOfType } from '../information-schema/columns.ts';
 import { invalidAutoRandom } from '../schema/auto-random.ts';
 import { type ColumnInfo, primaryKey, type TableInfo } from '../schema/catalog.ts';
 import { integerRange, type SqlType, storageKind, typeText } from '../schema/catalog-type.ts';
 import { dependencyOn, unsupportedOnGenerated } from '../schema/generated-columns.ts';
+import { collationOfType } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 
 export function unsupportedChange(reason: string): SqlError {

@@ -4,6 +4,7 @@ import { encodeTuple, type KeySpace, type Stored } from '../../shared/key.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
 import { storedDatum } from '../executor/expression/stored-datum.ts';
+import { okResult } from '../ok-result.ts';
 import {
   type ColumnInfo,
   columnsAt,
@@ -14,7 +15,6 @@ import {
 import { keyValue, type Row } from '../schema/catalog-keys.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import type { Expression, SplitTable } from '../sql/index.ts';
-import { okResult } from '../statement/run-statement.ts';
 
 /** Minimum number of integer handles per region for BETWEEN. */
 const MIN_STEP = 1000n;

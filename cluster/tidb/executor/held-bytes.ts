@@ -3,15 +3,9 @@
  * with other code, so that the two results check each other.
  */
 import type { Chunk } from '../chunk.ts';
-import { listBytes } from '../memory/chunk-bytes.ts';
+import { listBytes, sumOf } from '../memory/chunk-bytes.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { LOAD_FACTOR } from './go-map-bytes.ts';
-
-export function sumOf<T>(items: Iterable<T>, amount: (item: T) => number): number {
-  let sum = 0;
-  for (const item of items) sum += amount(item);
-  return sum;
-}
 
 /** Memory of chunks that are kept as they arrived. */
 export function chunkListBytes(chunks: readonly Chunk[], types: readonly SqlType[]): number {

@@ -2,11 +2,11 @@ import { charsetName, charsetOf } from '../../shared/charsets.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { DescribedColumn } from '../planner/system-table.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
-import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
+import { collationOfType } from '../schema/resolve-collation.ts';
 import { zoneOf } from '../settings/time-zone.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
+import type { DescribedColumn } from './described-table.ts';
 import { columnsOfTable, shownType } from './described-table.ts';
 
 /** Column privileges of the only user. */
@@ -56,13 +56,6 @@ function rowOf(column: DescribedColumn, position: number, version: ProfileName):
     comment,
     column.generation ?? '',
   ];
-}
-
-/** The collation of a character string type; NULL for binary strings and all other types. */
-export function collationOfType({ kind, name, collation }: SqlType): string | null {
-  return kind === 'string' && !/BINARY|BLOB|JSON/.test(name)
-    ? (collation ?? DEFAULT_COLLATION)
-    : null;
 }
 
 /** Maximum length, octet length, numeric precision, numeric scale and DATETIME precision. */

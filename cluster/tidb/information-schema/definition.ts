@@ -2,9 +2,9 @@ import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { DescribedColumn } from '../planner/system-table.ts';
 import type { TableInfo } from '../schema/catalog.ts';
 import { Coercibility, type SqlType, typeOf } from '../schema/catalog-type.ts';
+import type { DescribedColumn } from './described-table.ts';
 
 /** An INFORMATION_SCHEMA table, whose rows are computed by the node that is queried. */
 export interface SchemaTable {

@@ -1,7 +1,7 @@
 import { PROFILES, type ProfileName } from '../../shared/profiles.ts';
 import { toSessionZone } from '../executor/expression/dates/zoned.ts';
+import type { Value } from '../executor/expression/value.ts';
 import { fromStored, valueText } from '../executor/expression/value.ts';
-import type { DescribedColumn } from '../planner/system-table.ts';
 import {
   type ColumnInfo,
   columnNamed,
@@ -105,4 +105,27 @@ function keyMark(table: TableInfo, offset: number): DescribedColumn['key'] {
   const first = table.indexes.filter(({ columns }) => columns[0] === offset);
   if (first.some(({ unique, columns }) => unique && columns.length === 1)) return 'UNI';
   return first.length > 0 ? 'MUL' : '';
+}
+
+/** A column as SHOW COLUMNS and INFORMATION_SCHEMA.COLUMNS describe it. */
+export interface DescribedColumn {
+  readonly name: string;
+  readonly type: SqlType;
+  readonly nullable: boolean;
+  readonly key: 'PRI' | 'UNI' | 'MUL' | '';
+  /** The default value. */
+  readonly defaultValue: string | null;
+  readonly extra: string;
+  /** The expression of a generated column. */
+  readonly generation?: string | undefined;
+  readonly comment: string;
+}
+
+/** A virtual table whose rows are generated when it is read. */
+export interface SystemTable<Column = Pick<DescribedColumn, 'name' | 'type'>> {
+  /** In upper case, as TiDB writes it. */
+  readonly name: string;
+  readonly columns: readonly Column[];
+  /** Its current rows. */
+  rows(): readonly (readonly Value[])[];
 }

@@ -10,9 +10,9 @@
 import { PROFILE_NAMES } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { DescribedColumn, SystemTable } from '../planner/system-table.ts';
 import { COLUMNS, columnRows } from './columns.ts';
 import { defined, type SchemaTable } from './definition.ts';
+import type { DescribedColumn, SystemTable } from './described-table.ts';
 import { EMPTY_TABLES } from './empty-tables.ts';
 import {
   KEY_COLUMN_USAGE,

@@ -10,6 +10,7 @@ import type { Value } from '../executor/expression/value.ts';
 import type { AppliedSubquery, CorrelatedColumn } from '../executor/join/apply.ts';
 import type { Plan } from '../executor/plan.ts';
 import { defaultOf } from '../executor/write/assign.ts';
+import type { SystemTable } from '../information-schema/described-table.ts';
 import type { ColumnInfo, SchemaStore } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { checkNoopFeature } from '../settings/checks.ts';
@@ -25,7 +26,6 @@ import { ambiguousColumn, subqueryInOn, unknownColumn } from './clause.ts';
 import type { ExplainTexts } from './explain-text.ts';
 import type { Hints } from './hints.ts';
 import type { TableStatistics } from './reading/estimate.ts';
-import type { SystemTable } from './system-table.ts';
 
 /** A column that names can resolve to. Its index in the scope is its position in the row. */
 export interface ScopeColumn {

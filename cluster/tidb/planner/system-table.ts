@@ -1,33 +1,10 @@
 import type { StatementContext } from '../executor/context.ts';
-import { toStored, type Value } from '../executor/expression/value.ts';
+import { toStored } from '../executor/expression/value.ts';
 import { type Executor, Plan, ready } from '../executor/plan.ts';
 import { columnFor } from '../executor/rows/columns.ts';
-import type { SqlType } from '../schema/catalog-type.ts';
+import type { SystemTable } from '../information-schema/described-table.ts';
 import { PSEUDO_ROWS } from './reading/estimate.ts';
 import type { PlannedQuery } from './scope.ts';
-
-/** A column as SHOW COLUMNS and INFORMATION_SCHEMA.COLUMNS describe it. */
-export interface DescribedColumn {
-  readonly name: string;
-  readonly type: SqlType;
-  readonly nullable: boolean;
-  readonly key: 'PRI' | 'UNI' | 'MUL' | '';
-  /** The default value. */
-  readonly defaultValue: string | null;
-  readonly extra: string;
-  /** The expression of a generated column. */
-  readonly generation?: string | undefined;
-  readonly comment: string;
-}
-
-/** A virtual table whose rows are generated when it is read. */
-export interface SystemTable<Column = Pick<DescribedColumn, 'name' | 'type'>> {
-  /** In upper case, as TiDB writes it. */
-  readonly name: string;
-  readonly columns: readonly Column[];
-  /** Its current rows. */
-  rows(): readonly (readonly Value[])[];
-}
 
 /** Full scan of a system table. Source: TiDB `MemTableReaderExec`. */
 class MemTableScan extends Plan {

@@ -75,3 +75,10 @@ export function withCollation(
   const isText = type.kind === 'string' && type.bytes !== true && type.json !== true;
   return isText && collation !== DEFAULT_COLLATION ? { ...type, collation } : type;
 }
+
+/** The collation of a character string type; NULL for binary strings and all other types. */
+export function collationOfType({ kind, name, collation }: SqlType): string | null {
+  return kind === 'string' && !/BINARY|BLOB|JSON/.test(name)
+    ? (collation ?? DEFAULT_COLLATION)
+    : null;
+}

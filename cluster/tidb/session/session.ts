@@ -7,13 +7,14 @@ import { Rng, sleep, type Wait } from '../../sim/index.ts';
 import type { StatementContext } from '../executor/context.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { Value } from '../executor/expression/value.ts';
+import type { SystemTable } from '../information-schema/described-table.ts';
 import { SessionMemory } from '../memory/index.ts';
 import { errorOf, recoverPanic } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
 import type { MysqlTransaction } from '../mysql/index.ts';
 import type { TidbNode } from '../node.ts';
+import { okResult } from '../ok-result.ts';
 import type { Plannable, Planned } from '../planner/index.ts';
-import type { SystemTable } from '../planner/system-table.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
@@ -36,7 +37,6 @@ import { explainPlan, explainStatement } from '../statement/explain-statement.ts
 import type { StatementSource } from '../statement/observer.ts';
 import { isPlannable, PreparedStatements } from '../statement/prepared-statements.ts';
 import {
-  okResult,
   type StatementExecution,
   type StatementOutcome,
   StatementRunner,

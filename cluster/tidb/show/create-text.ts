@@ -1,7 +1,6 @@
 import { charsetName, charsetOf, defaultCollation } from '../../shared/charsets.ts';
 import type { Database } from '../../shared/profiles.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { collationOfType } from '../information-schema/columns.ts';
 import {
   type DescribedKey,
   defaultText,
@@ -13,6 +12,7 @@ import { type ColumnInfo, type TableInfo, visibleColumns } from '../schema/catal
 import type { SqlType } from '../schema/catalog-type.ts';
 import { constraintText } from '../schema/foreign-keys.ts';
 import { partitioningText } from '../schema/partitions.ts';
+import { collationOfType } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Zone } from '../settings/time-zone.ts';
 

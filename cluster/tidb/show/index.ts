@@ -7,8 +7,8 @@ import type { Value } from '../executor/expression/value.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { selectNode } from '../sql/ast/nodes.ts';
 import type { Select, Show, ShowSubject } from '../sql/index.ts';
-import { statsMeta } from '../statement/analyze-table.ts';
 import { type Listing, listing, resultOf, selected, whereLike } from './listing.ts';
+import { statsMeta } from './stats-meta.ts';
 import {
   columns,
   createDatabase,

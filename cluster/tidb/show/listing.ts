@@ -1,8 +1,8 @@
 import type { QueryResult } from '../../shared/session.ts';
 import { compileRegexp, type Regexp } from '../executor/expression/regexp.ts';
 import { toDatum, type Value } from '../executor/expression/value.ts';
+import type { SystemTable } from '../information-schema/described-table.ts';
 import { systemTable } from '../information-schema/index.ts';
-import type { SystemTable } from '../planner/system-table.ts';
 import { BIGINT, type SqlType, TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 

@@ -1,13 +1,10 @@
-import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Wait } from '../../sim/index.ts';
 import { existing } from '../ddl/table-context.ts';
 import { eachChunk } from '../ddl/table-rows.ts';
 import { GroupTable } from '../executor/aggregate/group-table.ts';
-import { formatDatetime } from '../executor/expression/dates/temporal.ts';
 import { inOwnTransaction } from '../own-transaction.ts';
 import { TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
-import { type Listing, listing } from '../show/listing.ts';
 import type { AnalyzeTable } from '../sql/index.ts';
 
 /**
@@ -37,17 +34,4 @@ export function* analyzeTables(session: StatementSession, statement: AnalyzeTabl
     shared.statistics.set(table.id, { rows, distinct, atUs: process.wallUs() });
   }
   shared.schema.statisticsChanged();
-}
-
-export function statsMeta({ node }: StatementSession): Listing {
-  const { schema, statistics } = node.parts.shared;
-  const rows = schema.allTables().flatMap(({ id, database, name }) => {
-    const found = statistics.get(id);
-    if (found === undefined) return [];
-    const time = formatDatetime(VIRTUAL_EPOCH_US + found.atUs, 0);
-    return [[database, name, '', time, 0, found.rows, time]];
-  });
-  const analyzed = node.parts.profile.shown.newColumns ? ['Last_analyze_time'] : [];
-  const nameColumns = ['Db_name', 'Table_name', 'Partition_name'];
-  return listing([...nameColumns, 'Update_time', '#Modify_count', '#Row_count', ...analyzed], rows);
 }

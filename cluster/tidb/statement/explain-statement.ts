@@ -5,13 +5,13 @@ import type { Wait } from '../../sim/index.ts';
 import { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { ExplainNode } from '../executor/plan.ts';
 import { formatBytes } from '../memory/format-bytes.ts';
+import { okResult } from '../ok-result.ts';
 import { ExplainTexts } from '../planner/explain-text.ts';
 import type { Plannable, Planned } from '../planner/index.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { showRows } from '../show/index.ts';
 import type { Explain } from '../sql/index.ts';
 import { isPlannable } from './prepared-statements.ts';
-import { okResult } from './run-statement.ts';
 
 /** EXPLAIN and EXPLAIN ANALYZE. Throws 1105 for a format that TiDB does not support, or 1235. */
 export function* explainStatement(

@@ -5,13 +5,13 @@ import type { Wait } from '../../sim/index.ts';
 import { checkTables } from '../ddl/admin-check.ts';
 import { runDdl } from '../ddl/ddl.ts';
 import { splitTable } from '../ddl/split-table.ts';
+import { okResult } from '../ok-result.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { configRefusal } from '../settings/configuration.ts';
 import { applySettings } from '../settings/set-statement.ts';
 import { showRows } from '../show/index.ts';
 import type { SchemaStatement } from '../sql/index.ts';
 import { analyzeTables } from './analyze-table.ts';
-import { okResult } from './run-statement.ts';
 
 const LOCKS_ARE_OFF =
   'is not supported. To enable this experimental feature, ' +

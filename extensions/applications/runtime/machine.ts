@@ -1,7 +1,5 @@
 import type { CaseRandom } from '../../../cases/shared/case-definition.ts';
 import type { Profile } from '../../../cluster/shared/profiles.ts';
-import { hashText } from '../../../cluster/sim/rng.ts';
-import { EVENT_HARNESS } from '../../../cluster/sim/scheduler.ts';
 import type { SimulatedCluster } from '../../../cluster/surface.ts';
 import type { LogLine } from '../../../reports/model/run-report.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
@@ -128,10 +126,4 @@ export class Machine {
     this.loop.stop();
     for (const child of this.children) child.kill();
   }
-}
-
-/** Adds data that the cluster never hashes, such as the values of a prepared statement. */
-export function addToTrace(cluster: SimulatedCluster, data: string): void {
-  const { trace } = cluster.world.scheduler;
-  trace.add(cluster.nowUs(), EVENT_HARNESS, cluster.clientId, hashText(data));
 }

@@ -11,7 +11,8 @@ import {
   type TextToRun,
 } from '../../../cluster/wire/backend.ts';
 import { parameterText } from '../../../cluster/wire/bound-values.ts';
-import { addToTrace, type Machine } from '../runtime/machine.ts';
+import { addToTrace } from '../add-to-trace.ts';
+import type { Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
 import { type AppStatement, CONNECT, kindOf, shapeOf, touchesRows } from './statement.ts';
 

@@ -3,11 +3,10 @@ import { connect } from 'node:net';
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import { MysqlSession, type SessionOptions } from '../../../runner/mysql-client/mysql-session.ts';
+import { TIMEOUT_MS } from '../../../runner/mysql-client/open-session.ts';
 import { withTimeout } from '../../../runner/mysql-client/timeout.ts';
 import type { HostAndPort } from '../../../runner/settings/address.ts';
 import { type HealthCheck, SlowServer } from './health-probe.ts';
-
-const TIMEOUT_MS = 1000;
 
 /** A server of a TiDB cluster on a busy machine is slow for seconds without being down. */
 export const PATIENT_MS = 5000;
@@ -97,14 +96,4 @@ export function slowOrDown(withStores: HealthCheck, alone: HealthCheck): HealthC
       }),
     close: () => withStores.close?.(),
   };
-}
-
-/** Options for a server on this machine, with the short timeouts of a probe. */
-export function localOptions(port: number, user: string, timeoutMs = TIMEOUT_MS): SessionOptions {
-  const timeouts = { connectTimeout: timeoutMs, statementTimeout: timeoutMs };
-  return { host: '127.0.0.1', port, user, ...timeouts };
-}
-
-export function openSession(port: number, user: string, overrides: Partial<SessionOptions> = {}) {
-  return MysqlSession.open({ ...localOptions(port, user), ...overrides });
 }

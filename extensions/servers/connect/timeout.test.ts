@@ -2,8 +2,9 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { openSession } from '../../../runner/mysql-client/open-session.ts';
 import { quotaCommand } from '../testing/quota-command.ts';
-import { openSession, portCheck } from './health-checks.ts';
+import { portCheck } from './health-checks.ts';
 import { httpRequest } from './http-request.ts';
 
 const LIMIT_MS = 1000;

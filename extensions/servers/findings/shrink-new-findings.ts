@@ -7,7 +7,7 @@ import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { markKnownDefects } from '../../../checker/contract/known-defects.ts';
 import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import { Interrupted } from '../../../runner/phases/interrupted.ts';
-import type { ServerOptions } from '../start/servers.ts';
+import type { ServerOptions } from '../../../runner/settings/options.ts';
 import { FindingRepeater, type RepeatControl, type Repeated } from './repeater.ts';
 import { AFTER_BUDGET_US, shrinkFinding } from './shrink-finding.ts';
 

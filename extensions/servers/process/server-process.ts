@@ -7,16 +7,10 @@ import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
 import type { TargetKind } from '../../../nemesis/faults/targets.ts';
+import { localOptions, openSession } from '../../../runner/mysql-client/open-session.ts';
 import { ClientLink } from '../connect/client-link.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../connect/components.ts';
-import {
-  httpCheck,
-  localOptions,
-  openSession,
-  PATIENT_MS,
-  portCheck,
-  sqlCheck,
-} from '../connect/health-checks.ts';
+import { httpCheck, PATIENT_MS, portCheck, sqlCheck } from '../connect/health-checks.ts';
 import { type HealthCheck, HealthProbe } from '../connect/health-probe.ts';
 import { describeCrash } from '../logs/crashes.ts';
 import { ServerLog } from '../logs/server-log.ts';

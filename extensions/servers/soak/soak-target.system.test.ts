@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { openSession } from '../../../runner/mysql-client/open-session.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 import {
@@ -10,7 +11,6 @@ import {
   startExistingMariaDb,
 } from '../../../testing/programs/existing-mariadb.ts';
 import { systemProgram } from '../../../testing/programs/system-package.ts';
-import { openSession } from '../connect/health-checks.ts';
 
 let servers: ExistingMariaDb;
 const home = mkdtempSync(join(tmpdir(), 'wavetank-soak-target-'));

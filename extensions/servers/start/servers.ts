@@ -6,7 +6,6 @@ import type { FaultSite } from '../../../nemesis/inject/index.ts';
 import type { FaultPlan } from '../../../nemesis/plan/plan.ts';
 import type { World } from '../../../runner/phases/world.ts';
 import type { Address } from '../../../runner/settings/address.ts';
-import type { RunOptions } from '../../../runner/settings/options.ts';
 import type { HealthProbe } from '../connect/health-probe.ts';
 import type { MysqlSource } from '../connect/mysql-source.ts';
 import type { PdApi } from '../connect/pd-api.ts';
@@ -23,13 +22,6 @@ export interface Intent {
   /** The plan is only a sample: faults of the same kinds may last longer, as in a soak. */
   readonly isSample?: boolean;
 }
-
-/** The options that say where real servers are, or how to start them. */
-export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile' | 'profile'>> & {
-  readonly passwordFile?: string | undefined;
-  /** They will not be started, so their binaries need not be installed. */
-  readonly isOnlyListed?: true;
-};
 
 /** How servers are opened. */
 export interface Opening {

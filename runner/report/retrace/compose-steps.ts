@@ -1,5 +1,5 @@
 import { clockMs } from '../../../base/virtual-time.ts';
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
   commitTsOf,

@@ -1,7 +1,7 @@
 import { involved } from '../../../checker/evidence-parts.ts';
 import type { Op } from '../../../checker/history.ts';
 import type { RequestAudit } from '../../../cluster/checks/index.ts';
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { keysOf } from '../../../cluster/inspect/store-requests.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { render } from '../../../rules/render.ts';

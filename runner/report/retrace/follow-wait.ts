@@ -1,7 +1,7 @@
 /** Follows the wait of a client that made no progress: to its statement, its request and beyond. */
 
 import { span } from '../../../base/virtual-time.ts';
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf, involvedStatement, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import { blockingLockOf, isResolving, subjectOf } from '../../../cluster/inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';

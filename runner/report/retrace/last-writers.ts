@@ -1,7 +1,7 @@
 /** The rows that an operation of a user's case has read, and the operations that wrote them. */
 import { groupBy } from '../../../base/group-by.ts';
 import { involved } from '../../../checker/evidence-parts.ts';
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf } from '../../../cluster/inspect/sent-statements.ts';
 import { commitTsOf, isRow, keysOf, readTsOf } from '../../../cluster/inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';

@@ -1,7 +1,7 @@
 /** The statements and store requests of transactions, as events of a sequence diagram. */
 
 import { counted } from '../../../base/counted.ts';
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
   commitTsOf,

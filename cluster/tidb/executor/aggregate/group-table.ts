@@ -1,8 +1,8 @@
 import type { Column, StringColumn } from '../../../shared/columns/column.ts';
 import type { Chunk } from '../../chunk.ts';
 import { ensureCapacity } from '../../ensure-capacity.ts';
+import { take } from '../../row-buffer.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import { take } from '../rows/columns.ts';
 import { KeyWords, NULL_WORD, WordTable } from '../rows/keys.ts';
 import { keyColumns } from '../rows/sort-keys.ts';
 import { CodeGroups } from './code-groups.ts';

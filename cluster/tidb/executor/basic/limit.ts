@@ -1,9 +1,9 @@
 import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
+import { take } from '../../row-buffer.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
 import { type Executor, operator, Plan, picked, type Rows, ready } from '../plan.ts';
-import { take } from '../rows/columns.ts';
 
 /** LIMIT count OFFSET offset, evaluated at execution time. */
 export interface RowWindow {

@@ -1,11 +1,11 @@
 import type { Column } from '../../../shared/columns/column.ts';
 import { hasNull } from '../../../shared/columns/column-nulls.ts';
 import type { Chunk } from '../../chunk.ts';
+import { take } from '../../row-buffer.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { withBlockingCalls } from '../expression/blocking-call.ts';
 import { truth } from '../expression/coerce.ts';
 import { type Executor, mapped, Plan } from '../plan.ts';
-import { take } from '../rows/columns.ts';
 
 /** Returns the rows for which every condition is true. */
 export class Selection extends Plan {

@@ -1,5 +1,6 @@
+import { sumOf } from '../../memory/chunk-bytes.ts';
 import type { TableBytes } from '../go-map-bytes.ts';
-import { extraBuckets, sumOf } from '../held-bytes.ts';
+import { extraBuckets } from '../held-bytes.ts';
 import { type BuildTable, ENTRY_BYTES, FIRST_SLICE, LARGEST_SLICE, SHARDS } from './build-table.ts';
 
 /** For the memory audit: the size of a join's hash table, from a walk over its entries. */

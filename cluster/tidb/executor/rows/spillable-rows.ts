@@ -8,8 +8,9 @@ import type { Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { ListInDisk } from '../../memory/list-in-disk.ts';
 import type { RowContainer } from '../../memory/row-container.ts';
+import { RowBuffer, take } from '../../row-buffer.ts';
 import type { Rows } from '../plan.ts';
-import { RowBuffer, take, view } from './columns.ts';
+import { view } from './columns.ts';
 
 /**
  * Rows that an operator keeps for random access. They are contiguous in memory until they spill,

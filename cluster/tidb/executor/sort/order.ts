@@ -2,11 +2,12 @@ import { folds } from '../../../shared/collations/sort-key.ts';
 import type { Column } from '../../../shared/columns/column.ts';
 import { compareWide } from '../../../shared/columns/wide-order.ts';
 import type { Chunk } from '../../chunk.ts';
+import { RowBuffer, take } from '../../row-buffer.ts';
 import { isWrapped, type SqlType, TEXT } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { orderWithNull } from '../expression/compare.ts';
 import { readValue } from '../expression/value.ts';
-import { RowBuffer, rowNumbers, take } from '../rows/columns.ts';
+import { rowNumbers } from '../rows/columns.ts';
 import { computeKey } from '../rows/sort-keys.ts';
 
 /** A sort key. NULL sorts first, or last when descending. */

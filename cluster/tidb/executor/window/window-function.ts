@@ -2,6 +2,7 @@ import { ER } from '../../../../base/error-codes.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { decimal, divideDecimals, rescale } from '../../decimal.ts';
+import { RowBuffer } from '../../row-buffer.ts';
 import { BIGINT, DOUBLE, type SqlType, UNSIGNED_BIGINT } from '../../schema/catalog-type.ts';
 import {
   type Aggregate,
@@ -16,7 +17,6 @@ import { type NotNull, toDecimal, toInteger, toReal } from '../expression/coerce
 import { orderOf } from '../expression/compare.ts';
 import { commonType, converted } from '../expression/expression-case.ts';
 import type { Value } from '../expression/value.ts';
-import { RowBuffer } from '../rows/columns.ts';
 import type { SortKey } from '../sort/order.ts';
 
 /** Functions that exist only with OVER. */

@@ -4,7 +4,8 @@
  * counts as noticed if a server gives up a connection that the proxy holds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openSession, PATIENT_MS } from '../../connect/health-checks.ts';
+import { openSession } from '../../../../runner/mysql-client/open-session.ts';
+import { PATIENT_MS } from '../../connect/health-checks.ts';
 import { PdApi } from '../../connect/pd-api.ts';
 import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { LOOPBACK } from '../../process/reserve-ports.ts';

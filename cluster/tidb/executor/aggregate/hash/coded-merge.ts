@@ -1,9 +1,9 @@
 import type { StringColumn } from '../../../../shared/columns/column.ts';
 import { hasNull } from '../../../../shared/columns/column-nulls.ts';
 import type { Chunk } from '../../../chunk.ts';
+import { take } from '../../../row-buffer.ts';
 import type { StatementContext } from '../../context.ts';
 import { CodeSet } from '../../rows/code-set.ts';
-import { take } from '../../rows/columns.ts';
 import { groupingSignature } from '../bulk-grouping.ts';
 import { type GroupingSpec, Groups } from '../grouping.ts';
 import type { GroupedRows } from '../states/grouped-rows.ts';

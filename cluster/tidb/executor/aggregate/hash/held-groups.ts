@@ -1,8 +1,8 @@
 /** For the memory audit: the sizes of a HashAgg's parts, from the groups that they hold. */
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
-import { dataBytes } from '../../../memory/chunk-bytes.ts';
-import { extraBuckets, sumOf } from '../../held-bytes.ts';
+import { dataBytes, sumOf } from '../../../memory/chunk-bytes.ts';
+import { extraBuckets } from '../../held-bytes.ts';
 import type { Groups } from '../grouping.ts';
 import type { GroupBytes } from './hash-agg-bytes.ts';
 import type { GroupParts } from './partial-groups.ts';

@@ -1,12 +1,13 @@
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
 import { ensureCapacity } from '../../../ensure-capacity.ts';
-import { dataBytes, utf8Bytes } from '../../../memory/chunk-bytes.ts';
+import { dataBytes, sumOf, utf8Bytes } from '../../../memory/chunk-bytes.ts';
+import { RowBuffer, take } from '../../../row-buffer.ts';
 import { BIGINT } from '../../../schema/catalog-type.ts';
 import type { StatementContext } from '../../context.ts';
 import { LOAD_FACTOR } from '../../go-map-bytes.ts';
-import { extraBuckets, sumOf } from '../../held-bytes.ts';
-import { computeColumn, RowBuffer, take } from '../../rows/columns.ts';
+import { extraBuckets } from '../../held-bytes.ts';
+import { computeColumn } from '../../rows/columns.ts';
 import { type Aggregate, distinctBucket, isNumber, ownArguments } from '../aggregate.ts';
 import { GroupTable } from '../group-table.ts';
 import type { GroupedRows } from './grouped-rows.ts';

@@ -2,8 +2,9 @@ import type { Column } from '../../../../shared/columns/column.ts';
 import { emptyLike } from '../../../../shared/columns/column-view.ts';
 import type { Chunk } from '../../../chunk.ts';
 import { dataBytes } from '../../../memory/chunk-bytes.ts';
+import { append } from '../../../row-buffer.ts';
 import type { StatementContext } from '../../context.ts';
-import { append, columnFor, computeColumn } from '../../rows/columns.ts';
+import { columnFor, computeColumn } from '../../rows/columns.ts';
 import type { GroupedRows } from './grouped-rows.ts';
 import { AggregateState, extendWithNulls } from './state.ts';
 

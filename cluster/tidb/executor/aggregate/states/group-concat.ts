@@ -1,12 +1,11 @@
 import { ER } from '../../../../../base/error-codes.ts';
 import { type Column, StringColumn } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
-import { datumBytes, utf8Bytes } from '../../../memory/chunk-bytes.ts';
+import { datumBytes, sumOf, utf8Bytes } from '../../../memory/chunk-bytes.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
 import { type NotNull, toText, warnOrThrow } from '../../expression/coerce.ts';
 import { tupleOrder } from '../../expression/compare.ts';
 import type { Value } from '../../expression/value.ts';
-import { sumOf } from '../../held-bytes.ts';
 import { computeColumn } from '../../rows/columns.ts';
 import { ownArguments } from '../aggregate.ts';
 import type { GroupedRows } from './grouped-rows.ts';

@@ -1,11 +1,10 @@
 import type { Column } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
-import { utf8Bytes } from '../../../memory/chunk-bytes.ts';
+import { sumOf, utf8Bytes } from '../../../memory/chunk-bytes.ts';
 import type { StatementContext } from '../../context.ts';
 import { datumToJson } from '../../expression/json/json-conversion.ts';
 import { storedJson } from '../../expression/json/json-document.ts';
 import { readValue } from '../../expression/value.ts';
-import { sumOf } from '../../held-bytes.ts';
 import { computeColumn } from '../../rows/columns.ts';
 import type { GroupedRows } from './grouped-rows.ts';
 import { AggregateState, columnOfValues } from './state.ts';

@@ -1,0 +1,30 @@
+import { availableParallelism } from 'node:os';
+import { Interrupt } from '../../commands/shared/interrupt.ts';
+import { sayFor } from '../../commands/shared/output.ts';
+import type { WorkerFlags } from '../../commands/worker/worker-options.ts';
+import { parseJobs } from '../../runner/request/parse-flags.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { ownProgram } from '../../runner/worker/worker-process.ts';
+
+/** Time for the last output to be written; wall ms. */
+const EXIT_DELAY_MS = 500;
+
+export async function takeFrom(url: string, flags: WorkerFlags): Promise<number> {
+  const jobs = parseJobs(flags) ?? availableParallelism();
+  const { serveQueue } = await import('../../extensions/queue/serve-queue.ts');
+  const say = sayFor(flags);
+  const stop = new AbortController();
+  const interrupt = new Interrupt(() => {
+    say('stopping; other workers take over the running seeds (press Ctrl-C again to stop at once)');
+    stop.abort();
+  });
+  const done = (seed: string, outcome: string): void => say(`seed ${seed} ${outcome}`);
+  try {
+    await serveQueue({ url, jobs, program: ownProgram(), stop: stop.signal, done });
+  } finally {
+    interrupt.dispose();
+    // While Redis is unreachable, BullMQ keeps retry timers that would keep the process alive.
+    setTimeout(() => process.exit(), EXIT_DELAY_MS).unref();
+  }
+  return EXIT.valid;
+}

@@ -1,0 +1,88 @@
+import { availableParallelism } from 'node:os';
+import { UsageError } from '../../../base/usage-error.ts';
+import { capabilitiesOf } from '../../../cases/index.ts';
+import { confirmPressure } from '../../../commands/shared/confirm.ts';
+import type { SoakStart } from '../../../commands/soak/restrict-swarm.ts';
+import { canMix } from '../../../nemesis/mix.ts';
+import type { FaultPlan } from '../../../nemesis/plan/plan.ts';
+import { parseSettings } from '../../../runner/request/parse-flags.ts';
+import { decidePlan } from '../../../runner/settings/decide-plan.ts';
+import type { RunOptions } from '../../../runner/settings/options.ts';
+import type { Settings } from '../../../runner/settings/settings.ts';
+import { assertCounts, targetOf } from '../../../runner/settings/target.ts';
+import type { Swarm } from '../../../runner/soak/swarm.ts';
+import { assertHasQuota, releaseOf } from '../connect/server-info.ts';
+import type { RealTarget } from '../real-target.ts';
+import { realTarget, rejectImpossibleFaults, withNodesOf } from '../real-target.ts';
+import { possibleOn } from './generate-on-target.ts';
+import { LOCAL_STORES } from './local-cluster.ts';
+
+/** The sample of a soak's servers has as many stores as its seeds. A search needs none. */
+function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Settings): RunOptions {
+  const needsStores =
+    targetOf(options).place.kind === 'local' && !capabilitiesOf(options.case).searchesMemory;
+  return needsStores ? { ...options, tikv } : options;
+}
+
+/** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
+export async function supportedByServers(
+  { pins, nemeses, ...rest }: Swarm,
+  start: SoakStart,
+): Promise<Swarm> {
+  const { flags } = start;
+  const options = withStoresOfSeeds(start.options, pins);
+  const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
+  if (simulated !== undefined) {
+    const flag = simulated === 'queue' ? simulated : 'check-determinism';
+    throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
+  }
+  const target = realTarget(options);
+  if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
+  const onServers = withNodesOf(target, options);
+  assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
+  const possible = possibleOn(onServers, nemeses);
+  const plan = decidePlan(
+    flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
+  );
+  const supported = { pins, nemeses: possible };
+  if (target.place.kind !== 'local')
+    return { ...supported, ...(await askServers(target, plan, { ...start, options })), ...rest };
+
+  // A local cluster takes a minute to start, and its files and binaries tell all that is needed.
+  rejectImpossibleFaults(target, plan);
+  const { excludedNemeses: notInMix } = options;
+  return {
+    ...supported,
+    product: 'TiDB',
+    ...(target.tidbVersion && { version: target.tidbVersion }),
+    cores: availableParallelism(),
+    ...(canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
+    ...rest,
+  };
+}
+
+/** Throws a `UsageError` if they cannot carry out a sample of the soak's faults. */
+async function askServers(
+  target: RealTarget,
+  plan: FaultPlan,
+  { options, say, out }: SoakStart,
+): Promise<Pick<Swarm, 'product' | 'version'>> {
+  const { openWorld } = await import('../../extensions/servers/open-world.ts');
+  const { checksTable, searchesMemory } = capabilitiesOf(options.case);
+  say(`checking which faults ${target.name} supports`);
+  // The first seed drops the table that this leaves behind.
+  const world = await openWorld({
+    target,
+    passwordFile: options.passwordFile,
+    plan,
+    isSample: true,
+    out,
+    checksTable,
+    evidence: options,
+    ...(searchesMemory && { checkServer: (version) => assertHasQuota(version) }),
+    say,
+  });
+  await world.stop();
+  const version = releaseOf(world.version);
+  return { product: world.version.product, ...(version && { version }) };
+}
