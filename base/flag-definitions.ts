@@ -4,7 +4,6 @@ export type CommandName =
   | 'run'
   | 'soak'
   | 'soak merge'
-  | 'preflight'
   | 'plan'
   | 'report'
   | 'replay'
@@ -12,173 +11,174 @@ export type CommandName =
   | 'check'
   | 'mutants'
   | 'reproduce'
-  | 'quota'
-  | 'serve'
   | 'init'
   | 'list'
-  | 'explain'
-  | 'export'
   | 'worker'
-  | 'completion';
+  | 'completion'
+  | 'preflight'
+  | 'export'
+  | 'serve'
+  | 'quota'
+  | 'explain';
 
 /** A flag, the kind of its value, and the commands that have it. */
 // biome-ignore format: the file is generated
 export type FlagDefinition =
-  | ['accounts', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['accounts', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['async-commit', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
+  | ['async-commit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['at', 'text', 'serve']
   | ['auth', 'text', 'serve']
   | ['blind', 'switch', 'mutants']
   | ['budget', 'duration', 'shrink']
-  | ['bug', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['bug', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['chaos-mesh', 'text', 'export']
   | ['check-determinism', 'switch', 'soak' | 'soak merge']
   | ['cluster', 'text', 'export']
-  | ['concurrency', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['concurrency', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['config', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'report' | 'replay' | 'shrink' | 'check' | 'mutants'
-      | 'reproduce' | 'quota' | 'list']
+  | ['config', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
+      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
+      | 'list' | 'preflight' | 'quota']
   | ['cpu', 'duration', 'mutants']
   | ['deterministic', 'switch', 'quota']
   | ['down-to', 'size', 'quota']
-  | ['exclude-nemesis', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['executor-concurrency', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
+  | ['exclude-nemesis', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['executor-concurrency', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['expect-fixed', 'switch', 'replay']
-  | ['expected-findings', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['expected-findings', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'quota']
   | ['folder', 'text', 'soak' | 'soak merge']
-  | ['follower-read', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['follower-read', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['for', 'duration', 'run' | 'soak' | 'soak merge']
   | ['force', 'switch', 'preflight']
   | ['from', 'size', 'quota']
-  | ['gc-life-time', 'duration', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
+  | ['gc-life-time', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['host', 'text', 'serve']
   | ['hurry', 'duration', 'serve']
   | ['initial-value', 'text', 'check']
-  | ['interval', 'duration', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['interval', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['isolation', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['isolation', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['jobs', 'text', 'soak' | 'soak merge' | 'shrink' | 'mutants' | 'reproduce'
       | 'worker']
-  | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'report' | 'replay' | 'shrink' | 'check' | 'mutants'
-      | 'reproduce' | 'quota' | 'explain']
+  | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
+      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
+      | 'preflight' | 'quota' | 'explain']
   | ['keep-passing', 'switch', 'soak' | 'soak merge']
-  | ['key-count', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['key-count', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['kill-timeout', 'duration', 'quota']
-  | ['known-panic', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['ledger-age', 'duration', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['known-panic', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['ledger-age', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['log', 'switch', 'serve']
-  | ['log', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'quota']
+  | ['log', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
+      | 'shrink' | 'preflight' | 'quota']
   | ['markdown', 'text', 'mutants']
-  | ['max-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['max-store-down-time', 'duration', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['max-txn-length', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['max-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['max-store-down-time', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['max-txn-length', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['max-unknown', 'text', 'soak' | 'soak merge']
-  | ['max-writes-per-key', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['max-writes-per-key', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['mem-quota', 'size', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['memory-mix', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['mem-quota', 'size', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['memory-mix', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['model', 'text', 'check']
   | ['namespace', 'text', 'export']
-  | ['nemesis', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'reproduce' | 'serve']
-  | ['nemesis-mode', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['nemesis', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'reproduce'
+      | 'preflight' | 'serve']
+  | ['nemesis-mode', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['no-config', 'switch', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'report' | 'replay' | 'shrink' | 'check' | 'mutants'
-      | 'reproduce' | 'quota' | 'list']
+  | ['no-config', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
+      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
+      | 'list' | 'preflight' | 'quota']
   | ['no-open', 'switch', 'report']
   | ['no-remedies', 'switch', 'quota']
   | ['no-shrink', 'switch', 'soak' | 'soak merge']
-  | ['on-panic', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['one-phase-commit', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['oom-action', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['out', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'report' | 'replay' | 'shrink' | 'check' | 'mutants'
-      | 'reproduce' | 'quota' | 'serve' | 'list']
+  | ['on-panic', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['one-phase-commit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['oom-action', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['out', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
+      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
+      | 'list' | 'preflight' | 'serve' | 'quota']
   | ['password', 'text', 'serve']
-  | ['password-file', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'reproduce' | 'quota']
+  | ['password-file', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
+      | 'shrink' | 'reproduce' | 'preflight' | 'quota']
   | ['pd-port', 'text', 'serve']
-  | ['pd-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['pd-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['plan', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['plan', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['port', 'text', 'serve']
-  | ['preset', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['preset', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['primary-key', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['primary-key', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['queue', 'text', 'soak' | 'soak merge' | 'worker']
   | ['quick', 'switch', 'reproduce']
-  | ['quiet', 'switch', 'run' | 'soak' | 'soak merge' | 'preflight' | 'replay'
-      | 'shrink' | 'mutants' | 'reproduce' | 'quota' | 'worker']
-  | ['quota-probe', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['quiet', 'switch', 'run' | 'soak' | 'soak merge' | 'replay' | 'shrink'
+      | 'mutants' | 'reproduce' | 'worker' | 'preflight' | 'quota']
+  | ['quota-probe', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['rate-limit-action', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['read-lock', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['rate-limit-action', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['read-lock', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['resume', 'text', 'soak' | 'soak merge']
   | ['rounds', 'text', 'quota']
-  | ['run-time', 'duration', 'run' | 'preflight' | 'plan' | 'reproduce' | 'serve'
-      | 'export']
-  | ['run-time', 'text', 'soak' | 'soak merge']
-  | ['scale', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'reproduce' | 'serve']
-  | ['search', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['run-time', 'duration', 'run' | 'plan' | 'reproduce' | 'preflight' | 'export'
       | 'serve']
-  | ['seed', 'text', 'run' | 'preflight' | 'plan' | 'reproduce' | 'serve']
+  | ['run-time', 'text', 'soak' | 'soak merge']
+  | ['scale', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'reproduce'
+      | 'preflight' | 'serve']
+  | ['search', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
+      | 'serve']
+  | ['seed', 'text', 'run' | 'plan' | 'reproduce' | 'preflight' | 'serve']
   | ['seeds', 'text', 'soak' | 'soak merge']
-  | ['server-memory-limit', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
+  | ['server-memory-limit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['shard', 'text', 'soak' | 'soak merge']
   | ['skip-unsupported', 'switch', 'export']
-  | ['split-merge-interval', 'duration', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['status-address', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'quota']
+  | ['split-merge-interval', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['status-address', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
+      | 'shrink' | 'preflight' | 'quota']
   | ['stop-at', 'duration', 'run']
-  | ['table-features', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['table-features', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['target', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'reproduce' | 'quota' | 'init'
-      | 'list' | 'export']
-  | ['think-time', 'duration', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['target', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
+      | 'shrink' | 'reproduce' | 'init' | 'list' | 'preflight'
+      | 'export' | 'quota']
+  | ['think-time', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['tidb-config', 'text', 'serve']
-  | ['tidb-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['tidb-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['tidb-switches', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['tidb-version', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'reproduce' | 'quota' | 'serve']
-  | ['tikv-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['tidb-switches', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['tidb-version', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
+      | 'shrink' | 'reproduce' | 'preflight' | 'serve' | 'quota']
+  | ['tikv-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['timeout', 'duration', 'soak' | 'soak merge' | 'mutants' | 'reproduce' | 'quota']
-  | ['tmp-storage', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
-  | ['tmp-storage-path', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
-      | 'replay' | 'shrink' | 'quota']
-  | ['tmp-storage-quota', 'size', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan']
+  | ['tmp-storage', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['tmp-storage-path', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
+      | 'shrink' | 'preflight' | 'quota']
+  | ['tmp-storage-quota', 'size', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['total', 'text', 'check']
-  | ['transfers-per-second', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['transfers-per-second', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['txn-mode', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['txn-mode', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['txn-styles', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['txn-styles', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['until-failure', 'switch', 'soak' | 'soak merge']
   | ['up-to', 'size', 'quota']
   | ['user', 'text', 'serve']
   | ['verbose', 'switch', 'run' | 'soak' | 'soak merge' | 'report' | 'reproduce']
-  | ['verify-from', 'text', 'run' | 'soak' | 'soak merge' | 'preflight' | 'plan'
+  | ['verify-from', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['workload', 'text', 'check']
   | ['yes', 'switch', 'run' | 'soak' | 'soak merge' | 'replay' | 'shrink'

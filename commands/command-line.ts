@@ -6,20 +6,19 @@ import { unreadConfigWarnings } from '../runner/request/config-file.ts';
 import { warn } from '../runner/run/warn.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
+import { EXTENSION_COMMANDS, loadOptions } from './extension-commands.ts';
+import type { Action } from './extension-points.ts';
 import { readArguments } from './flags/arguments.ts';
 import { equivalentsOf } from './flags/equivalents.ts';
 import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { intendedBy, withOrigin } from './flags/usage-hints.ts';
-import { HELP_ALL } from './help/help.ts';
+import { HELP_ALL, pageOf } from './help/help.ts';
 import { planCommand } from './plan/plan-command.ts';
 import { buildProgram } from './program.ts';
 import { replayCommand } from './replay/replay-command.ts';
 import { runCommand } from './run/run-command.ts';
 import { isSupervised } from './run/supervised-run.ts';
-
-/** Given its arguments and its flags, a command resolves with the exit code. */
-type Action = (...given: never[]) => Promise<number>;
 
 /**
  * Arguments → a command → an exit code. The simulator and the modules of most commands are loaded
@@ -28,8 +27,6 @@ type Action = (...given: never[]) => Promise<number>;
 const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   run: async () => runCommand,
   plan: async () => planCommand,
-  preflight: async () =>
-    (await import('../extensions/servers/preflight/preflight-command.ts')).preflightCommand,
   report: async () => (await import('./report/report-command.ts')).reportCommand,
   replay: async () => replayCommand,
   soak: async () => (await import('./soak/soak-command.ts')).soakCommand,
@@ -38,35 +35,37 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   check: async () => (await import('./check/check-command.ts')).checkCommand,
   mutants: async () => (await import('./mutants/mutants-command.ts')).mutantsCommand,
   reproduce: async () => (await import('./reproduce/reproduce-command.ts')).reproduceCommand,
-  quota: async () => (await import('../extensions/quota/quota-command.ts')).quotaCommand,
-  serve: async () => (await import('../extensions/serve/serve-command.ts')).serveCommand,
-  explain: async () => (await import('../extensions/explain/explain-command.ts')).explainCommand,
-  export: async () =>
-    (await import('../extensions/servers/export/export-command.ts')).exportCommand,
   worker: async () => (await import('./worker/worker-command.ts')).workerCommand,
   init: async () => (await import('./init/init-command.ts')).initCommand,
   list: async () => (await import('./list/list-command.ts')).listCommand,
   completion: async () => (await import('./completion/completion-command.ts')).completionCommand,
+  ...Object.fromEntries(EXTENSION_COMMANDS.map(({ name, action }) => [name, action])),
 };
-
-const WITHOUT_CONFIG = ['explain', 'export', 'worker', 'completion'];
 
 /** Runs a command line. Resolves with the exit code; errors are printed. */
 export async function commandLine(given: readonly string[]): Promise<number> {
   let exitCode: number = EXIT.valid;
   try {
-    const program = buildProgram(async (command, ...rest) => {
-      if (readsDefaultConfig(command, rest.at(-2) ?? {})) unreadConfigWarnings().forEach(warn);
+    const { args, ignored, notes } = readArguments(given);
+    // A completion script lists the flags of every command.
+    const needed = EXTENSION_COMMANDS.filter(({ name }) =>
+      [name, 'completion'].includes(args[0] ?? ''),
+    );
+    const loaded = await loadOptions(needed);
+    const act = async (command: string, ...rest: never[]): Promise<void> => {
+      const { ignoresConfig } = pageOf(command, loaded);
+      if (!ignoresConfig && readsDefaultConfig(rest.at(-2) ?? {}))
+        unreadConfigWarnings().forEach(warn);
       const action = (await ACTIONS[command]?.()) as Action;
       exitCode = await action(...rest).catch(async (error: unknown) => {
         throw await withOrigin(error, command, rest.at(-2) ?? {});
       });
-    }, given.includes(HELP_ALL));
+    };
+    const program = buildProgram(act, given.includes(HELP_ALL), loaded);
     if (given.length === 0) {
       program.outputHelp();
       return EXIT.usage;
     }
-    const { args, ignored, notes } = readArguments(given);
     if (ignored.length > 0) warn(`ignored, because they have no effect here: ${ignored.join(' ')}`);
     for (const line of [...notes, ...equivalentsOf(given, ignored)]) warn(pasteable(line));
     // An unknown command is parsed alone: with `--help`, the error would be missed.
@@ -79,9 +78,9 @@ export async function commandLine(given: readonly string[]): Promise<number> {
 }
 
 /** False in a child process, because its parent has already warned. */
-function readsDefaultConfig(command: string, flags: { config?: unknown; tied?: true }): boolean {
+function readsDefaultConfig(flags: { config?: unknown; tied?: true }): boolean {
   const hasParent = flags.tied === true || isSupervised();
-  return !WITHOUT_CONFIG.includes(command) && flags.config === undefined && !hasParent;
+  return flags.config === undefined && !hasParent;
 }
 
 /** Prints an error, with a stack only if it is internal, and returns its exit code. */

@@ -1,12 +1,10 @@
 /**
  * `wavetank/json`: the types of `--json` output, and of the lines of histories and results logs.
- * Their comments are the reference of these formats.
+ * Their comments are the reference of these formats. The build adds the types in the
+ * `json-output.ts` of each extension.
  */
 
 export type { Op } from '../checker/history.ts';
-export type { Explanation } from '../extensions/explain/incident.ts';
-export type { ServerReproduction } from '../extensions/quota/reproduce/on-server.ts';
-export type { PreflightResult } from '../extensions/servers/preflight/preflight-command.ts';
 export type { ResultComparison } from '../reports/model/comparison.ts';
 export type { QuotaReport } from '../reports/model/quota-sweep.ts';
 export type { RepeatedFindings } from '../reports/model/repeated-findings.ts';

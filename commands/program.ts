@@ -1,11 +1,10 @@
 import { Command, Option } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
-import { withQuotaOptions } from '../extensions/quota/quota-options.ts';
-import { withServeOptions } from '../extensions/serve/serve-options.ts';
 import { withRunLength } from '../runner/request/run-length-flags.ts';
 import { splitList } from '../runner/settings/settings.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
+import { EXTENSION_COMMANDS, type LoadedOptions } from './extension-commands.ts';
 import {
   withOtherTarget,
   withOut,
@@ -28,10 +27,12 @@ import { withWorkerOptions } from './worker/worker-options.ts';
  *
  * @param act is called with the command's name, its arguments, its flags, and the program
  * @param isFullHelp whether help shows every command and flag
+ * @param loaded the options of extensions; any other command of theirs is known only by its name
  */
 export function buildProgram(
   act: (command: string, ...given: never[]) => unknown,
   isFullHelp = false,
+  loaded: LoadedOptions = new Map(),
 ): Command {
   const program = new Command('wavetank')
     .version(wavetankVersion(), '-V, --version', 'print the version')
@@ -50,10 +51,6 @@ export function buildProgram(
   const merge = soak
     .command('merge <folders...>')
     .description('merge the shards of a soak into one result');
-  withOutput(withSettings(add('preflight [case]')))
-    .description('check real servers before a run: try each privilege and each kind of fault once')
-    .option('--plan <file>', 'try the kinds of fault in this plan file')
-    .option('--force', 'also inject a fault whose undo command fails on a healthy server');
   withSettings(add('plan [case]'))
     .description('print the fault plan of a run without running it')
     .option('--plan <file>', 'validate this plan file and print it')
@@ -67,27 +64,18 @@ export function buildProgram(
   withOut(withCheckOptions(add('check <files...>')));
   withMutantsOptions(add('mutants [names...]'));
   withReproduceOptions(add('reproduce <issue>'));
-  withQuotaOptions(add('quota <query.sql>'));
-  withServeOptions(add('serve'));
   withInitOptions(add('init'));
   withOut(add('list [kind]'), '"out" and "target"')
     .description('list names, with one line about each')
     .option('--target <where>', 'with nemeses: say which of them run on these servers');
-  add('explain <tidb.log...>')
-    .description('find the memory incidents in TiDB, slow-query and kernel logs, and explain them')
-    .option('--json', 'print the result as one JSON object');
-  add('export')
-    .description('convert a plan to a Chaos Mesh Workflow, for a cluster on Kubernetes')
-    .requiredOption('--chaos-mesh <plan>', 'plan file, as wavetank plan prints it')
-    .option('--cluster <name>', 'name of the TidbCluster', 'basic')
-    .option('--target <where>', 'kubernetes:<namespace>/<cluster>: look the names of its pods up')
-    .option('--namespace <name>', 'namespace of the pods', 'default')
-    .option('--run-time <duration>', 'length of the run; later faults are an error', '24h')
-    .option('--skip-unsupported', 'skip faults that Chaos Mesh does not support');
   withWorkerOptions(add('worker'));
   add('completion <shell>').description('print a completion script for bash, zsh or fish');
+  for (const { name } of EXTENSION_COMMANDS) {
+    const command = add(name);
+    loaded.get(name)?.declareCommand(command);
+  }
   program.commands.forEach(beStrict);
-  withHelp(program, isFullHelp);
+  withHelp(program, isFullHelp, loaded);
   for (const command of [...program.commands, merge]) {
     const given = () => [...command.processedArgs, command.optsWithGlobals(), program] as never[];
     command.action(async () => void (await act(command.name(), ...given())));

@@ -2,6 +2,7 @@
  * A release's file has the commands that its manual added, with long runs shortened. Each follows
  * its exit code, or `-` if it is only parsed: it needs a server, a user's file, or too much time.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,8 +10,8 @@ import { packageRoot } from '../package-root.ts';
 import { parseSettings, type RawFlags } from '../runner/request/parse-flags.ts';
 import { wavetankIn } from '../testing/commands/command-line.ts';
 import { temporaryProjects } from '../testing/commands/projects.ts';
+import { wholeProgram } from '../testing/commands/whole-program.ts';
 import { readArguments } from './flags/arguments.ts';
-import { buildProgram } from './program.ts';
 
 const textOf = (path: string): string => readFileSync(join(packageRoot(), path), 'utf8');
 const RELEASES: readonly string[] = textOf('CHANGELOG.md').match(/(?<=^## )\d\S+(?= – \d)/gm) ?? [];
@@ -18,7 +19,7 @@ const RELEASES: readonly string[] = textOf('CHANGELOG.md').match(/(?<=^## )\d\S+
 const project = temporaryProjects();
 
 async function parseOnly(words: readonly string[]): Promise<void> {
-  const program = buildProgram((command: string, _: unknown, flags: RawFlags): void => {
+  const program = wholeProgram((command: string, _: unknown, flags: RawFlags): void => {
     if (command === 'run' || command === 'preflight') parseSettings(flags);
   });
   await program.parseAsync(readArguments(words).args, { from: 'user' });

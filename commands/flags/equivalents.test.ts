@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
-import { buildProgram } from '../program.ts';
+import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { rejectUnfollowed } from './equivalents.ts';
 
 function plan(line: string): ReturnType<typeof wavetankIn> {
@@ -38,7 +38,7 @@ test.each([
 });
 
 test("none of Wavetank's own flags is taken for another tool's", () => {
-  const commands = buildProgram(() => {}).commands.filter((each) =>
+  const commands = wholeProgram(() => {}).commands.filter((each) =>
     ['run', 'plan', 'soak'].includes(each.name()),
   );
   const own = commands.flatMap(({ options }) =>

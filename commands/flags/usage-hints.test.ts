@@ -5,7 +5,7 @@ import { parseConfig } from '../../runner/settings/config.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { type CommandExit, wavetankIn } from '../../testing/commands/command-line.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
-import { buildProgram } from '../program.ts';
+import { wholeProgram } from '../../testing/commands/whole-program.ts';
 
 function planWith(config: string, ...flags: string[]): Promise<CommandExit> {
   const folder = temporaryFolder();
@@ -42,7 +42,7 @@ test('a wrong flag is not blamed on the line that it overrides', async () => {
 });
 
 test('a key that exists only as a flag of run or soak names that flag', () => {
-  const flags = buildProgram(() => {}, true)
+  const flags = wholeProgram(() => {}, true)
     .commands.filter((command) => ['run', 'soak'].includes(command.name()))
     .flatMap(({ options }) => options.filter(({ hidden, negate }) => !hidden && !negate))
     .map((option) => option.name())

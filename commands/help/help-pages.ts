@@ -2,6 +2,14 @@ import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { LIST_KINDS } from '../list/list-kinds.ts';
 
+/** The headings of the overview. */
+export type CommandGroup =
+  | 'Run for hours, soak every night, read the report'
+  | 'Investigate a failure'
+  | 'Prepare faults and real servers'
+  | 'Examine memory quotas'
+  | 'Other commands';
+
 export interface HelpPage {
   /** Its line in the overview. */
   readonly summary: string;
@@ -15,12 +23,14 @@ export interface HelpPage {
   readonly details?: readonly string[];
   /** Whether the configuration file can set its settings; `--help-all` then names their keys. */
   readonly readsSettings?: true;
+  /** Whether it takes nothing from the configuration file, and so does not warn about it. */
+  readonly ignoresConfig?: true;
 }
 
-const DEFAULTS_APPLY =
+export const DEFAULTS_APPLY =
   `These defaults apply to --preset ${DEFAULTS.preset}, --tidb-version ${DEFAULTS.profile} ` +
   'and the simulated cluster.';
-const KEYS =
+export const KEYS =
   "In brackets: the key in harness.config.yaml, and its values. A list's flag may be repeated.";
 const TIPOCKET =
   'Flags of tipocket also work, with one dash; those without an effect here are reported and ignored.';
@@ -28,7 +38,7 @@ const RUN_ARGUMENT =
   'The run is a folder, a name from `wavetank list runs`, a seed, or last, which is the default. ' +
   'A soak or a results folder stands for its last run.';
 
-/** By the name of the command. */
+/** The pages of the core's commands, by their names. Extensions have their own. */
 export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
   run: {
     summary: 'run a case under faults, and check it',
@@ -69,17 +79,6 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     common: ['folder', 'max-unknown', 'out', 'json', 'quiet', 'verbose'],
     examples: ['soak merge shard-1 shard-2 --max-unknown 0.1%'],
   },
-  preflight: {
-    summary: 'try the privileges and faults that a run needs on real servers',
-    common: ['target', 'password-file', 'nemesis', 'plan', 'force', 'json'],
-    examples: [
-      'preflight ledger --target mysql://root@127.0.0.1:4000',
-      'preflight ledger --target processes:./my-servers.yaml',
-    ],
-    notes: ['It takes the flags of run, and injects real faults.'],
-    details: [KEYS, DEFAULTS_APPLY],
-    readsSettings: true,
-  },
   plan: {
     summary: 'print the faults of a run without running it',
     common: ['seed', 'run-time', 'nemesis', 'plan', 'json'],
@@ -92,24 +91,11 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     common: ['quick', 'seed', 'scale', 'target', 'verbose'],
     examples: ['reproduce 32624 --quick', 'reproduce 32624'],
   },
-  quota: {
-    summary: 'run your query under falling memory quotas',
-    common: ['target', 'password-file', 'yes', 'from', 'log', 'tidb-version'],
-    examples: [
-      'quota report.sql --target mysql://app@staging:4000/shop',
-      'quota report.sql --target mysql://app@old,mysql://app@new --yes',
-      'quota tables-and-query.sql',
-    ],
-    notes: [
-      'The file, or - for standard input, contains one read-only SELECT. If statements that ' +
-        "create and fill tables precede it, everything runs in a database of Wavetank's own. " +
-        'Without --target, the result is an estimate from the simulation.',
-    ],
-  },
   worker: {
     summary: 'run the seeds of a soak on another machine',
     common: ['queue', 'jobs', 'quiet'],
     examples: ['worker --queue redis://localhost:6379'],
+    ignoresConfig: true,
   },
   report: {
     summary: 'open the report of a run or a soak in a browser, or compare two',
@@ -140,20 +126,6 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     examples: ['shrink', 'shrink 20261121T070000Z-7 --budget 5m'],
     notes: [RUN_ARGUMENT],
   },
-  serve: {
-    summary: 'query a simulated cluster, live or at a failure, with SQL',
-    common: ['at', 'port', 'tidb-version', 'nemesis', 'tidb-config', 'log'],
-    examples: [
-      'serve',
-      'serve --at last@failure',
-      'serve --at 20261121T101500Z-7@0:12:30.250',
-      'serve --at 90s --seed 7 --preset hot',
-    ],
-    notes: [
-      '--at repeats a run up to that time. Its faults stay active, and its clients pause with ' +
-        'their transactions open. Virtual time then passes only while a statement runs.',
-    ],
-  },
   check: {
     summary: 'check histories that Jepsen or another tool recorded',
     common: ['workload', 'model', 'total', 'initial-value', 'json'],
@@ -164,11 +136,6 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
         'can also name a folder with a history, last for the latest run, or - for standard input.',
       `Models: ${MODEL_NAMES.join(', ')}`,
     ],
-  },
-  explain: {
-    summary: 'explain the memory incidents in TiDB logs',
-    common: ['json'],
-    examples: ['explain tidb.log tidb-slow.log', 'explain logs.zip'],
   },
   init: {
     summary: 'write a configuration and a nightly workflow',
@@ -191,11 +158,6 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     examples: ['mutants txn.isolationForgotten', 'mutants --blind'],
     notes: ['The names are those of `wavetank list bugs`.'],
   },
-  export: {
-    summary: 'convert a plan to a Chaos Mesh Workflow',
-    common: ['chaos-mesh', 'namespace', 'cluster', 'target', 'run-time', 'skip-unsupported'],
-    examples: ['export --chaos-mesh plan.yaml --namespace tidb > workflow.yaml'],
-  },
   completion: {
     summary: 'print a completion script for bash, zsh or fish',
     common: [],
@@ -204,5 +166,6 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
       "For bash or zsh, add these lines to your profile:\n  alias wavetank='npx wavetank'\n" +
         '  source <(wavetank completion bash)',
     ],
+    ignoresConfig: true,
   },
 };

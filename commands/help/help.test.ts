@@ -2,12 +2,12 @@ import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
-import { buildProgram } from '../program.ts';
+import { ALL_OPTIONS, wholeProgram } from '../../testing/commands/whole-program.ts';
 import { pageOf } from './help.ts';
 
 const SCREEN = { lines: 40, columns: 80 };
 
-const COMMANDS = buildProgram(() => {}).commands.flatMap((command) => [
+const COMMANDS = wholeProgram(() => {}).commands.flatMap((command) => [
   { line: command.name(), command },
   ...command.commands.map((inner) => ({
     line: `${command.name()} ${inner.name()}`,
@@ -42,7 +42,7 @@ describe('--help', () => {
     expect(examples).not.toHaveLength(0);
     for (const example of examples) {
       expect(() =>
-        buildProgram(() => {}).parse(example.split(' '), { from: 'user' }),
+        wholeProgram(() => {}).parse(example.split(' '), { from: 'user' }),
       ).not.toThrow();
     }
   });
@@ -64,11 +64,11 @@ describe('--help', () => {
   test.each(COMMANDS)(
     'of $line has its common flags, and examples that parse',
     async ({ line, command }) => {
-      const { common, examples } = pageOf(command);
+      const { common, examples } = pageOf(command.name(), ALL_OPTIONS);
       expect(flagsIn(await help(`${line} --help`))).toEqual(common);
       for (const example of examples) {
         const args = example.replace(/ [>|].*/, '').split(' ');
-        expect(() => buildProgram(() => {}).parse(args, { from: 'user' })).not.toThrow();
+        expect(() => wholeProgram(() => {}).parse(args, { from: 'user' })).not.toThrow();
       }
     },
   );
@@ -78,7 +78,7 @@ describe('--help-all', () => {
   const withFlags = COMMANDS.filter(({ command }) => command.options.length > 0);
 
   test('has every command once', async () => {
-    const names = buildProgram(() => {}).commands.map((command) => command.name());
+    const names = wholeProgram(() => {}).commands.map((command) => command.name());
     expect(commandsIn(await help('--help-all')).sort()).toEqual(names.sort());
   });
 

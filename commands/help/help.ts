@@ -3,8 +3,10 @@
  * has all of them, in groups. `overview.ts` and `help-pages.ts` have the content; the flags
  * describe themselves.
  */
+
 import type { Command, Help, Option } from 'commander';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
+import type { LoadedOptions } from '../extension-commands.ts';
 import { FLAG_GROUPS, groupOf } from './flag-groups.ts';
 import { HELP_PAGES, type HelpPage } from './help-pages.ts';
 import { overview } from './overview.ts';
@@ -12,23 +14,25 @@ import { overview } from './overview.ts';
 export const HELP_ALL = '--help-all';
 
 /** @param isFull whether the command line has `--help-all`, which is then the flag for help */
-export function withHelp(program: Command, isFull: boolean): void {
+export function withHelp(program: Command, isFull: boolean, loaded: LoadedOptions): void {
   const flags = isFull ? `-h, ${HELP_ALL}` : '-h, --help';
   program.helpOption(flags).configureHelp({ formatHelp: () => overview(isFull) });
   for (const command of program.commands.flatMap((each) => [each, ...each.commands])) {
-    const page = pageOf(command);
-    const formatHelp = (_: Command, helper: Help): string => render(command, page, helper, isFull);
+    const formatHelp = (_: Command, helper: Help): string =>
+      render(command, pageOf(command.name(), loaded), helper, isFull);
     command.helpOption(flags).configureHelp({ formatHelp });
   }
 }
 
-export function pageOf(command: Command): HelpPage {
-  const page = HELP_PAGES[command.name()];
-  if (page === undefined) throw new Error(`the command ${command.name()} has no help page`);
+type CommandPage = Omit<HelpPage, 'summary'>;
+
+export function pageOf(name: string, loaded: LoadedOptions): CommandPage {
+  const page = HELP_PAGES[name] ?? loaded.get(name)?.HELP_PAGE;
+  if (page === undefined) throw new Error(`the command ${name} has no help page`);
   return page;
 }
 
-function render(command: Command, page: HelpPage, helper: Help, isFull: boolean): string {
+function render(command: Command, page: CommandPage, helper: Help, isFull: boolean): string {
   const { common, examples, notes = [], details = [] } = page;
   const own = command.options.filter(({ hidden }) => !hidden);
   // `soak merge` takes flags that `soak` parses.

@@ -1,18 +1,19 @@
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { HELP_PAGES } from './help-pages.ts';
+import { EXTENSION_COMMANDS } from '../extension-commands.ts';
+import { type CommandGroup, HELP_PAGES } from './help-pages.ts';
 
-/** Names of commands, by their heading. */
-type CommandGroups = Readonly<Record<string, readonly string[]>>;
+/** Names of the core's commands, by their heading. Those of extensions follow them. */
+type CommandGroups = Readonly<Partial<Record<CommandGroup, readonly string[]>>>;
 
 const COMMON: CommandGroups = {
   'Run for hours, soak every night, read the report': ['run', 'soak', 'report', 'init', 'list'],
-  'Investigate a failure': ['replay', 'shrink', 'serve'],
+  'Investigate a failure': ['replay', 'shrink'],
 };
 
 /** Only `--help-all` lists these. */
 const RARE: CommandGroups = {
-  'Prepare faults and real servers': ['plan', 'preflight', 'export'],
-  'Examine memory quotas': ['reproduce', 'quota', 'explain'],
+  'Prepare faults and real servers': ['plan'],
+  'Examine memory quotas': ['reproduce'],
   'Other commands': ['check', 'worker', 'mutants', 'completion'],
 };
 
@@ -39,7 +40,7 @@ const NAME_WIDTH = 12;
 
 /** The help of the program itself. */
 export function overview(isFull: boolean): string {
-  const rare = Object.values(RARE).flat();
+  const rare = Object.entries(RARE).flatMap(([heading, names]) => linesOf(heading, names));
   const blocks = [
     INTRODUCTION,
     ...commandBlocks(COMMON),
@@ -52,8 +53,15 @@ export function overview(isFull: boolean): string {
 }
 
 function commandBlocks(groups: CommandGroups): string[] {
-  const line = (name: string): string => `  ${name.padEnd(NAME_WIDTH)}${HELP_PAGES[name]?.summary}`;
   return Object.entries(groups).map(([heading, names]) =>
-    [`${heading}:`, ...names.map(line)].join('\n'),
+    [`${heading}:`, ...linesOf(heading, names)].join('\n'),
   );
+}
+
+function linesOf(heading: string, names: readonly string[]): string[] {
+  const commands = [
+    ...names.map((name) => ({ name, summary: HELP_PAGES[name]?.summary })),
+    ...EXTENSION_COMMANDS.filter(({ group }) => group === heading),
+  ];
+  return commands.map(({ name, summary }) => `  ${name.padEnd(NAME_WIDTH)}${summary}`);
 }

@@ -17,8 +17,8 @@ import { FINAL_WAITS_US } from '../../runner/settings/final-waits.ts';
 import { AUDITED_SEED_LIMITS } from '../../runner/settings/servers-target.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { readArguments } from '../flags/arguments.ts';
-import { buildProgram } from '../program.ts';
 import { ISSUE_RUN } from '../reproduce/issue-32624.ts';
 import { resolveSoak } from '../soak/resolve-soak.ts';
 
@@ -152,7 +152,7 @@ function commandsOf(file: string): [string, never, never][] {
       .replaceAll('"', '')
       .split(' ')
       .map((word) => word.replace(/^store/, project));
-    const program = buildProgram((name, subject, flags) => called.push([name, subject, flags]));
+    const program = wholeProgram((name, subject, flags) => called.push([name, subject, flags]));
     program.parse(readArguments(words).args, { from: 'user' });
   }
   return called;

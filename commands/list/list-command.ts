@@ -6,6 +6,7 @@ import { BUGS } from '../../cluster/shared/bugs.ts';
 import { FAULT_POINTS, type FaultPoint } from '../../cluster/shared/fault-points.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
 import { RARE_PATHS } from '../../cluster/shared/rare-paths.ts';
+import { loadExtension } from '../../extensions.ts';
 import { FAULT_KINDS, type FaultKind } from '../../nemesis/faults/fault-kinds.ts';
 import { TRIGGER_EVENTS } from '../../nemesis/faults/trigger-events.ts';
 import { ALL_NEMESES } from '../../nemesis/index.ts';
@@ -99,13 +100,10 @@ async function nemesisRows(flags: OutFlags): Promise<Row[]> {
   const { settings: file } = await readConfig(flags.config);
   const settings = { ...setAmong(['target'], file), ...parseSettings(flags) };
   if (targetOf(settings).isSimulated) return ALL_NEMESES.map(nemesisRow);
-  const { realTarget, withNodesOf } = await import('../../extensions/servers/real-target.ts');
-  const { nemesisProblem } = await import('../../extensions/servers/nemesis-support.ts');
-  const given = resolveOptions(DEFAULT_CASE, settings, () => '1');
-  const target = realTarget({ ...given, isOnlyListed: true });
-  const options = withNodesOf(target, given);
+  const { nemesisProblems } = await loadExtension('serverTargets');
+  const problemOf = nemesisProblems(resolveOptions(DEFAULT_CASE, settings, () => '1'));
   const rows = ALL_NEMESES.map(nemesisRow).map(([name = '', summary = '']): Row => {
-    const problem = nemesisProblem(name, target, options);
+    const problem = problemOf(name);
     return problem === undefined ? [name, 'runs', summary] : [name, 'refused', problem];
   });
   return ['runs', 'refused'].flatMap((wanted) => rows.filter(([, status]) => status === wanted));

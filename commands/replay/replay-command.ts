@@ -1,5 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
+import { loadExtension } from '../../extensions.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { fitted, joined } from '../../reports/terminal/terminal.ts';
 import { renderText } from '../../reports/text/text.ts';
@@ -30,11 +31,7 @@ export async function replayCommand(
   }
   if (concluded) warn(`the run was killed; its verdict is now saved: ${concluded.summary.verdict}`);
   const saved = await (await import('../shared/saved-findings.ts')).savedFindings(run, flags);
-  if (saved)
-    return (await import('../../extensions/servers/findings/replay-findings.ts')).replayFindings(
-      saved,
-      flags,
-    );
+  if (saved) return (await loadExtension('serverFindings')).replayFindings(saved, flags);
   if (flags.expectFixed) {
     throw new UsageError(
       '--expect-fixed: this run was simulated, and has no findings of a real server: leave out the flag',

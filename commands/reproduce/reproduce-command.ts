@@ -1,6 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { reproduceCommandOnServer } from '../../extensions/quota/reproduce/reproduce-on-target.ts';
-import { realTarget } from '../../extensions/servers/real-target.ts';
+import { loadExtension } from '../../extensions.ts';
 import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
@@ -27,7 +26,8 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   const given = { ...(await configuredTarget(flags)), ...parseSettings(flags) };
   const { target: _target, out: _out, seed = REPRODUCE_DEFAULTS.seed, ...settings } = given;
   if (!targetOf(given).isSimulated) {
-    return reproduceCommandOnServer(issue, realTarget(serverOptionsOf(given)), flags);
+    const { reproduceOnTarget } = await loadExtension('serverReproduction');
+    return reproduceOnTarget(issue, serverOptionsOf(given), flags);
   }
   if (given.profile !== undefined)
     throw new UsageError(

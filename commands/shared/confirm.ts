@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import { UsageError } from '../../base/usage-error.ts';
+import { loadExtension } from '../../extensions.ts';
 import { printable } from '../../reports/terminal/printable.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
 import type { ServerOptions } from '../../runner/settings/options.ts';
@@ -33,8 +34,7 @@ export async function confirm(lines: readonly string[], flags: ConfirmFlags): Pr
 /** Asks before memory defects are provoked on servers that Wavetank does not start. */
 export async function confirmPressure(options: ServerOptions, flags: ConfirmFlags): Promise<void> {
   if (targetOf(options).isDisposable) return;
-  const { realTarget } = await import('../../extensions/servers/real-target.ts');
-  if (realTarget(options).isDisposable) return;
+  if ((await loadExtension('serverTargets')).isDisposable(options)) return;
   await confirm(
     [
       `Use a staging server. Statements will exceed their memory quota on ${options.target} on purpose. ${RISKS_OF_BREACHES}`,

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { span } from '../../base/virtual-time.ts';
+import { loadExtension } from '../../extensions.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/terminal/framed.ts';
 import { fitted, type TextOptions } from '../../reports/terminal/terminal.ts';
@@ -31,12 +32,7 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
   const jobs = parseJobs(flags) ?? availableParallelism();
   const saved = await savedFindings(run, flags);
-  if (saved)
-    return (await import('../../extensions/servers/findings/shrink-findings.ts')).shrinkFindings(
-      saved,
-      flags,
-      budgetMs,
-    );
+  if (saved) return (await loadExtension('serverFindings')).shrinkFindings(saved, flags, budgetMs);
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
   const { ShrinkProgress } = await import('./shrink-progress.ts');

@@ -1,8 +1,7 @@
 /** The faults that the seeds of a soak may draw on its target. */
 
 import { capabilitiesOf } from '../../cases/index.ts';
-import { supportedByServers } from '../../extensions/servers/soak/restrict-swarm.ts';
-import type { Opening } from '../../extensions/servers/start/servers.ts';
+import { loadExtension } from '../../extensions.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
@@ -12,7 +11,7 @@ import type { Swarm } from '../../runner/soak/swarm.ts';
 import { asStored } from '../../runner/store/upgrade/soak.ts';
 import type { SoakFlags } from './soak-options.ts';
 
-export interface SoakStart extends Pick<Opening, 'say' | 'out'> {
+export interface SoakStart {
   /** A case, or all of them. */
   readonly name: string;
   /** Of a run with the pinned settings. */
@@ -20,11 +19,15 @@ export interface SoakStart extends Pick<Opening, 'say' | 'out'> {
   readonly flags: SoakFlags;
   /** The plan in `--folder`, if that has one. */
   readonly stored: SoakPlan | undefined;
+  /** Where a failed start leaves the servers' logs. */
+  readonly out: string;
+  say(text: string): void;
 }
 
 /** Leaves out what the target cannot do. Existing servers are opened once to find that out. */
 export async function restrictSwarm(swarm: Swarm, start: SoakStart): Promise<Swarm> {
-  if (!targetOf(swarm.pins).isSimulated) return supportedByServers(swarm, start);
+  if (!targetOf(swarm.pins).isSimulated)
+    return (await loadExtension('serverSoaks')).supportedByServers(swarm, start);
   const { name, stored } = start;
   // A soak that began without the restriction resumes without it.
   const wasUnrestricted =

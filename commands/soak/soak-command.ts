@@ -1,4 +1,5 @@
 import { formatCommand, formatFlags } from '../../base/format-command.ts';
+import { loadExtension } from '../../extensions.ts';
 import { configFileOf } from '../../runner/request/config-file.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
@@ -52,9 +53,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     ...target.soak.limits,
   });
   if (!target.isDisposable) {
-    const { undoLeftovers } = await import(
-      '../../extensions/servers/start/existing/undo-journal.ts'
-    );
+    const { undoLeftovers } = await loadExtension('serverSoaks');
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.
@@ -81,14 +80,8 @@ async function runnerOf(
   progress: SoakProgress,
 ): Promise<{ readonly runner: SeedRunner; readonly jobs: number }> {
   if (queue === undefined) return { runner: localSeeds(ownProgram()), jobs };
-  const { QueuedSeeds, SEEDS_QUEUED } = await import('../../extensions/queue/queued-seeds.ts');
-  const runner = await QueuedSeeds.open(queue, folder.record, forMs);
-  const workers = await runner.workers();
-  const there = workers === 0 ? 'no workers yet' : `workers: ${workers}`;
-  progress.say(
-    `${there}; start more with: ${formatCommand('worker', [], { queue: { placeholder: '<this address>' } })}`,
-  );
-  return { runner, jobs: SEEDS_QUEUED };
+  const { openQueue } = await loadExtension('queuedSoaks');
+  return openQueue(queue, folder.record, forMs, (text) => progress.say(text));
 }
 
 function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {

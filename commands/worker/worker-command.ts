@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { takeFrom } from '../../extensions/queue/queue-worker.ts';
+import { loadExtension } from '../../extensions.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { REDIS_ADDRESS } from '../flags/redis-address.ts';
@@ -11,7 +11,7 @@ import type { WorkerFlags } from './worker-options.ts';
  */
 export async function workerCommand(flags: WorkerFlags): Promise<number> {
   const url = parseFlag('queue', REDIS_ADDRESS, flags.queue);
-  if (url !== undefined) return takeFrom(url, flags);
+  if (url !== undefined) return (await loadExtension('queueWorker')).takeFrom(url, flags);
   if (process.send === undefined) {
     throw new UsageError(
       'worker: give the address of the queue, as in --queue redis://localhost:6379',

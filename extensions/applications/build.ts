@@ -1,17 +1,5 @@
-/** The files of `wavetank/app` that are not part of the main bundle. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { build } from 'esbuild';
-import { packageRoot } from '../../package-root.ts';
-
-/** Loaded by child processes and threads. CommonJS, because `--require` runs before all else. */
-const STANDALONE = {
-  'app-child': 'extensions/applications/child/main.ts',
-  'app-supervisor': 'extensions/applications/link/supervisor.ts',
-  'app-hooks': 'extensions/applications/typescript/import-hooks.ts',
-  'app-compiler': 'extensions/applications/typescript/compiler.ts',
-  'proxy-thread': 'extensions/servers/fault/network/proxy-thread.ts',
-};
+/** The entry points of `wavetank/app`, and the programs that its child processes load. */
+import type { ExtensionBuild } from '../../tools/build/extension-builds.ts';
 
 const EXPORTS = 'DATABASE_URL, ExploreError, defineApp, explore';
 
@@ -42,21 +30,16 @@ const ENTRY_POINTS = {
   'app-setup.cjs': `${COMMONJS}core.interceptEarly();\n`,
 };
 
-export async function bundleApplicationFiles(folder: string): Promise<void> {
-  for (const [name, text] of Object.entries(ENTRY_POINTS)) writeFileSync(join(folder, name), text);
-  await build({
-    entryPoints: STANDALONE,
-    outdir: folder,
-    outExtension: { '.js': '.cjs' },
-    bundle: true,
-    platform: 'node',
-    format: 'cjs',
-    target: 'node20',
-    banner: {
-      js: "'use strict';\nconst ownUrl = require('node:url').pathToFileURL(__filename).href;",
-    },
-    define: { 'import.meta.url': 'ownUrl' },
-    logLevel: 'error',
-    absWorkingDir: packageRoot(),
-  });
-}
+export const BUILD: ExtensionBuild = {
+  entries: { 'app-core': 'extensions/applications/core.ts' },
+  standalone: {
+    'app-child': 'extensions/applications/child/main.ts',
+    'app-supervisor': 'extensions/applications/link/supervisor.ts',
+    'app-hooks': 'extensions/applications/typescript/import-hooks.ts',
+    'app-compiler': 'extensions/applications/typescript/compiler.ts',
+  },
+  standalonePackages: ['typescript'],
+  texts: ENTRY_POINTS,
+  types: ['extensions/applications/index.ts', 'extensions/applications/setup.ts'],
+  publishedPaths: { 'extensions/applications/': 'app/' },
+};

@@ -5,13 +5,14 @@ import type { WorkerFlags } from '../../commands/worker/worker-options.ts';
 import { parseJobs } from '../../runner/request/parse-flags.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
+import { serveQueue } from './serve-queue.ts';
 
 /** Time for the last output to be written; wall ms. */
 const EXIT_DELAY_MS = 500;
 
+/** `wavetank worker --queue`: runs the seeds of a queue until it is interrupted. */
 export async function takeFrom(url: string, flags: WorkerFlags): Promise<number> {
   const jobs = parseJobs(flags) ?? availableParallelism();
-  const { serveQueue } = await import('../../extensions/queue/serve-queue.ts');
   const say = sayFor(flags);
   const stop = new AbortController();
   const interrupt = new Interrupt(() => {

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { CommandOptions } from '../../commands/extension-points.ts';
 import {
   defaultOf,
   settingOption,
@@ -32,11 +33,12 @@ export const QUOTA_DEFAULTS = {
 
 const duration = (ms: number): string => formatDuration(ms * 1000);
 
-export function withQuotaOptions(command: Command): Command {
+export function declareCommand(command: Command): Command {
   const { rounds, timeoutMs, slowdown, minTimeoutMs, killTimeoutMs } = QUOTA_DEFAULTS;
   const adaptive = `${slowdown} times the first execution, from ${duration(minTimeoutMs)} to ${duration(timeoutMs)}`;
   withEvidence(
     command
+      .argument('<query.sql>')
       .description('run your query under falling memory quotas, and check that it degrades cleanly')
       .option(
         '--target <address,…>',
@@ -61,3 +63,17 @@ export function withQuotaOptions(command: Command): Command {
     );
   return withOutput(withOut(command, '"out", "target" and "expected-findings"'));
 }
+
+export const HELP_PAGE: CommandOptions['HELP_PAGE'] = {
+  common: ['target', 'password-file', 'yes', 'from', 'log', 'tidb-version'],
+  examples: [
+    'quota report.sql --target mysql://app@staging:4000/shop',
+    'quota report.sql --target mysql://app@old,mysql://app@new --yes',
+    'quota tables-and-query.sql',
+  ],
+  notes: [
+    'The file, or - for standard input, contains one read-only SELECT. If statements that ' +
+      "create and fill tables precede it, everything runs in a database of Wavetank's own. " +
+      'Without --target, the result is an estimate from the simulation.',
+  ],
+};

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
+import type { CommandOptions } from '../../commands/extension-points.ts';
 import { defaultOf, settingOption } from '../../commands/flags/setting-options.ts';
 import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
@@ -48,7 +49,7 @@ const SHARED: readonly (readonly [name: SettingName, otherwise?: string])[] = [
 /** Settings of a case, for the run that `--at` opens. */
 const RUN_SETTINGS: readonly SettingName[] = ['preset', ...CASE_SETTINGS];
 
-export function withServeOptions(command: Command): Command {
+export function declareCommand(command: Command): Command {
   const { port, host, user } = SERVE_DEFAULTS;
   command
     .description(
@@ -81,3 +82,17 @@ export function withServeOptions(command: Command): Command {
 
 /** Flags that apply only to the run of `--at`. */
 export const RUN_FLAGS = RUN_SETTINGS.map((name) => SETTINGS[name].flag);
+
+export const HELP_PAGE: CommandOptions['HELP_PAGE'] = {
+  common: ['at', 'port', 'tidb-version', 'nemesis', 'tidb-config', 'log'],
+  examples: [
+    'serve',
+    'serve --at last@failure',
+    'serve --at 20261121T101500Z-7@0:12:30.250',
+    'serve --at 90s --seed 7 --preset hot',
+  ],
+  notes: [
+    '--at repeats a run up to that time. Its faults stay active, and its clients pause with ' +
+      'their transactions open. Virtual time then passes only while a statement runs.',
+  ],
+};

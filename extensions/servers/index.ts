@@ -25,5 +25,3 @@
  *
  * A fault that cannot be healed ends the run as *unknown*.
  */
-
-export { assembleTarget, type RealInput } from './run/assemble-target.ts';

@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
+import { loadExtension } from '../../extensions.ts';
 import { deploymentOf, type Given } from '../run/load-definitions.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import type { FileSettings } from '../settings/config.ts';
@@ -116,6 +117,5 @@ export function folderAt(flag: string, path: string): string {
 /** The nodes that a plan can aim at, where a file says which servers there are. */
 async function withTopology(options: RunOptions): Promise<RunOptions> {
   if (targetOf(options).faults !== 'external') return options;
-  const { realTarget, withNodesOf } = await import('../../extensions/servers/real-target.ts');
-  return withNodesOf(realTarget(options), options);
+  return (await loadExtension('serverTargets')).withNodes(options);
 }

@@ -9,6 +9,7 @@ import {
   problemOfCase,
 } from '../../cases/shared/case-definition.ts';
 import { messageOf } from '../../checker/errors/error-message.ts';
+import { loadExtension } from '../../extensions.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';
 import type { FaultPlan } from '../../nemesis/plan/plan.ts';
@@ -56,8 +57,7 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
 /** Adds the topology of a Kubernetes cluster, which only its API server knows. */
 async function withNodes(options: RunOptions): Promise<RunOptions> {
   if (options.topology !== undefined || targetOf(options).topology !== 'api') return options;
-  const { realTarget } = await import('../../extensions/servers/real-target.ts');
-  const topology = await realTarget(options).discoverNodes?.();
+  const topology = await (await loadExtension('serverTargets')).discoverNodes(options);
   return { ...options, ...(topology && { topology }) };
 }
 

@@ -1,10 +1,4 @@
-import type { RealInput } from '../../extensions/servers/index.ts';
-import {
-  explainByScripts,
-  keepingCluster,
-  keepingData,
-} from '../../extensions/servers/run/open-run.ts';
-import type { ClusterKeeper } from '../../extensions/servers/start/processes/cluster-keeper.ts';
+import { loadExtension } from '../../extensions.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
@@ -20,7 +14,7 @@ import type { Loaded } from './load-definitions.ts';
 /** Saves the new result of a valid run whose servers have failed afterwards, with their logs. */
 export type SaveLate = (result: PhasesResult, lines: readonly LogLine[]) => Promise<void>;
 
-interface OpenRun {
+export interface OpenRun {
   readonly input: PhasesInput;
   /** With the choices that depend on real servers. */
   readonly options: RunOptions;
@@ -34,51 +28,49 @@ export interface RunPlacement {
   /** Waits for real servers to become available, and restores them afterwards. */
   readonly isUnattended?: boolean;
   /** Lets the run use the local cluster of the one before it. */
-  readonly keeper?: ClusterKeeper;
+  readonly keeper?: KeptCluster;
+}
+
+/** Builds or starts the cluster of a run. */
+export type OpenCluster = (
+  loaded: Loaded,
+  folder: RunFolder,
+  observer: Observer,
+  placement: RunPlacement,
+) => Promise<OpenRun>;
+
+/** The real servers that a worker keeps from one seed of a soak to the next. */
+export interface KeptCluster {
+  readonly open: OpenCluster;
+  /** Resolves to whether the cluster has failed since its last seed. */
+  close(): Promise<boolean>;
 }
 
 /** Builds or starts the cluster of a run. If that fails, the run's folder is removed. */
-export async function openRun(
-  { options, kind }: Loaded,
-  folder: RunFolder,
-  observer: Observer,
-  { isUnattended = false, out, keeper }: RunPlacement,
-): Promise<OpenRun> {
+export const openRun: OpenCluster = async (loaded, folder, observer, placement) => {
+  const { options, kind } = loaded;
   try {
     if (targetOf(options).isSimulated) {
       const input = assemble(options, observer, drain, kind);
       return { input, options, execute: () => execute(input, folder), explain: explainByReplay };
     }
-    const { assembleTarget } = await import('../../extensions/servers/index.ts');
-    const open = (): Promise<RealInput> =>
-      assembleTarget(options, observer, kind, { isUnattended, out, keeper });
-    const input = await open().catch(async (error: unknown) => {
-      // A kept cluster may crash while this run connects to it.
-      if (await keeper?.close()) return open();
-      throw error;
-    });
-    const executeOnServers = (saveLate: SaveLate): Promise<PhasesResult> => {
-      if (input.fileText === undefined) return execute(input, folder, input);
-      if (keeper !== undefined) return keepingCluster(input, folder, keeper, saveLate);
-      // The failing seeds of one night would fill the disk.
-      return isUnattended ? execute(input, folder, input) : keepingData(input, folder);
-    };
-    return { input, options: input.options, execute: executeOnServers, explain: explainByScripts };
+    const open = placement.keeper?.open ?? (await loadExtension('serverRuns')).openOnServers;
+    return await open(loaded, folder, observer, placement);
   } catch (error) {
     folder.discard();
     throw error;
   }
-}
+};
 
+/** @param saveSetup writes what the run's folder needs besides the plan */
 export async function execute(
   input: PhasesInput,
   folder: RunFolder,
-  real?: RealInput,
+  saveSetup?: () => void,
 ): Promise<PhasesResult> {
   try {
     folder.write(FILES.plan, writePlan(input.plan));
-    if (real) folder.writeRecord({ ...folder.readRecord(), options: real.options });
-    if (real?.fileText) folder.write(FILES.servers, real.fileText);
+    saveSetup?.();
     return await runPhasesOnNode(input);
   } catch (error) {
     await input.cluster.stop();

@@ -90,6 +90,8 @@ export interface RunTarget {
   };
 }
 
+export type ServerProduct = 'TiDB' | 'MariaDB' | 'MySQL';
+
 export interface SeedLimits {
   readonly graceMs: number;
   readonly leastSeedMs: number;

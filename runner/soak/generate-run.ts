@@ -5,7 +5,6 @@
 
 import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
-import { onTarget } from '../../extensions/servers/soak/generate-on-target.ts';
 import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
@@ -35,15 +34,32 @@ export function generatesLoad(name: string): boolean {
   return name === ALL_CASES || WITH_GENERATED_LOAD.some((each) => each === name);
 }
 
-export function optionsOfSeed(seed: string, plan: SoakPlan): RunOptions {
-  const options = generatedOptions(seed, plan);
+/** Turns the generated settings of a seed into options that its real servers support. */
+export type OptionsOnServers = (
+  seed: string,
+  name: string,
+  generated: Settings,
+  swarm: Swarm,
+) => RunOptions;
+
+/** @param onTarget required for a soak on real servers */
+export function optionsOfSeed(
+  seed: string,
+  plan: SoakPlan,
+  onTarget?: OptionsOnServers,
+): RunOptions {
+  const options = generatedOptions(seed, plan, onTarget);
   // In a soak of all cases, those without a common table get the other faults of the plan.
   const keepsAll = plan.case !== ALL_CASES || hasDimensions(options.case);
   const faults = plan.swarm.faults?.filter((fault) => keepsAll || !needsSchemaClient(fault));
   return faults === undefined ? options : { ...options, plan: planFrom(faults, options) };
 }
 
-function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
+function generatedOptions(
+  seed: string,
+  { case: name, swarm }: SoakPlan,
+  onTarget: OptionsOnServers | undefined,
+): RunOptions {
   const { application, pins } = swarm;
   if (application !== undefined) {
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
@@ -55,6 +71,7 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const settings = withDimensions(seed, chosen, generate(seed, swarm, chosen), swarm);
     return resolveOptions(chosen, settings, () => seed);
   }
+  if (onTarget === undefined) throw new Error('a seed on real servers needs their extension');
   if (!capabilitiesOf(chosen).searchesMemory)
     return onTarget(seed, chosen, generate(seed, swarm, chosen), swarm);
   // The case varies its settings itself, and a fault would hide what it looks for.

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
+import { loadExtension } from '../../extensions.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SoakOutcome } from '../../reports/model/soak-outcome.ts';
@@ -11,6 +12,7 @@ import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
+import { targetOf } from '../settings/target.ts';
 import { identify } from '../signatures/signature.ts';
 import { summaryOf, withoutVerdict } from '../signatures/violations.ts';
 import { signaturesOf } from '../store/json-fields.ts';
@@ -87,7 +89,9 @@ export async function runSeed(
   request: PooledSeedRequest,
 ): Promise<SeedEnd | undefined> {
   const { plan, pool, limits, out, keepPassing } = request;
-  const options = optionsOfSeed(seed, plan);
+  const { isSimulated } = targetOf(plan.swarm.pins);
+  const servers = isSimulated ? undefined : await loadExtension('serverSoaks');
+  const options = optionsOfSeed(seed, plan, servers?.onTarget);
   // The replay of a valid run reads its folder, and may turn it into a failure.
   const discardsValid = !keepPassing && !plan.checkDeterminism;
   const end = upgraded(await runInWorker(pool, options, out, limits, { discardsValid }));

@@ -2,11 +2,11 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { ServerVersion } from '../../extensions/servers/connect/server-info.ts';
 import type { Template } from '../../nemesis/faults/fault.ts';
 import { findNemesis, NEMESES } from '../../nemesis/index.ts';
 import { SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
+import type { ServerProduct } from '../settings/target.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 
 /**
@@ -68,7 +68,7 @@ export interface Swarm {
   /** That of the case `memory` on real servers, if it differs. */
   readonly searchTime?: RunTimeRange;
   /** Product of the servers in `pins.target`. */
-  readonly product?: ServerVersion['product'];
+  readonly product?: ServerProduct;
   /** Their TiDB version, if they report one. */
   readonly version?: string;
   /** The cores of the machine on which a local soak began. */

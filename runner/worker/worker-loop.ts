@@ -1,12 +1,14 @@
 import { performance } from 'node:perf_hooks';
 import { UsageError } from '../../base/usage-error.ts';
-import { ClusterKeeper } from '../../extensions/servers/start/processes/cluster-keeper.ts';
+import { loadExtension } from '../../extensions.ts';
 import { Interrupted } from '../phases/interrupted.ts';
 import { optimiseLate } from '../run/compiler.ts';
+import type { KeptCluster } from '../run/open-run.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
 import { type NodeRunRequest, run } from '../run/run.ts';
 import { trial } from '../run/trial.ts';
+import { targetOf } from '../settings/target.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { endWithParent } from './end-with-parent.ts';
@@ -34,7 +36,11 @@ export function workForParent(): void {
   let finishing: FinishReason | undefined;
   let tasks = 0;
   let isIdle = true;
-  const keeper = new ClusterKeeper();
+  let kept: KeptCluster | undefined;
+  const keeper = async (): Promise<KeptCluster> => {
+    kept ??= (await loadExtension('serverRuns')).keepCluster();
+    return kept;
+  };
   const work = async (task: WorkerTask): Promise<void> => {
     stopping = false;
     finishing = undefined;
@@ -47,10 +53,10 @@ export function workForParent(): void {
     });
     isIdle = true;
     if (process.connected) process.send?.(message);
-    else await keeper.close();
+    else await kept?.close();
   };
   endWithParent(GRACE_MS);
-  process.on('disconnect', () => isIdle && keeper.close());
+  process.on('disconnect', () => isIdle && kept?.close());
   for (const signal of GROUP_SIGNALS) process.on(signal, () => {});
   process.on('message', (message: ToWorker) => {
     if (message === 'stop') stopping = true;
@@ -61,7 +67,9 @@ export function workForParent(): void {
 }
 
 /** The parent's requests to end the current task, and the cluster of the previous one. */
-type Requests = Required<Pick<NodeRunRequest, 'stopping' | 'finishing' | 'keeper'>>;
+interface Requests extends Required<Pick<NodeRunRequest, 'stopping' | 'finishing'>> {
+  keeper(): Promise<KeptCluster>;
+}
 
 async function perform(task: WorkerTask, requests: Requests): Promise<FromWorker> {
   try {
@@ -78,8 +86,10 @@ async function perform(task: WorkerTask, requests: Requests): Promise<FromWorker
 async function runTask(task: WorkerTask, requests: Requests): Promise<WorkerAnswer> {
   if ('run' in task) {
     const { run: options, out, reporting } = task;
-    const how = { progress: progressToParent(), ...requests, isUnattended: true, ...reporting };
-    return (await run({ options, out, ...how })).summary;
+    const { keeper, ...ending } = requests;
+    const servers = targetOf(options).isSimulated ? {} : { keeper: await keeper() };
+    const how = { progress: progressToParent(), ...ending, isUnattended: true, ...reporting };
+    return (await run({ options, out, ...how, ...servers })).summary;
   }
   const stopping = (): boolean => requests.stopping() || requests.finishing() !== undefined;
   if ('trial' in task) return trial(task.trial, stopping, task.branch, progressToParent().update);

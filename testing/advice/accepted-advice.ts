@@ -9,10 +9,6 @@ import { UsageError } from '../../base/usage-error.ts';
 import { readArguments } from '../../commands/flags/arguments.ts';
 import { HELP_ALL } from '../../commands/help/help.ts';
 import { LIST_KINDS } from '../../commands/list/list-kinds.ts';
-import { buildProgram } from '../../commands/program.ts';
-import { listedTargets } from '../../extensions/quota/listed-targets.ts';
-import type { QuotaFlags } from '../../extensions/quota/quota-options.ts';
-import { sweepSettingsOf } from '../../extensions/quota/sweep-settings.ts';
 import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { isForeign } from '../../runner/settings/case-name.ts';
 import { rejectForeignSettings, resolveOptions } from '../../runner/settings/options.ts';
@@ -21,6 +17,8 @@ import { oneNamed } from '../../runner/settings/suggest.ts';
 import { SEED_RANGE, SHARD } from '../../runner/soak/soak-seeds.ts';
 import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
+import { wholeProgram } from '../commands/whole-program.ts';
+import { FLAG_PARSERS } from './flag-parsers.ts';
 import { adviceIn, type PrintedAdvice } from './printed-advice.ts';
 
 type GivenFlags = Record<string, string>;
@@ -38,7 +36,7 @@ const OTHER_VALUES: Readonly<Record<string, Scalar<unknown>>> = {
 };
 
 /** Parsing leaves its values in a program, so this one only has the definitions. */
-const DEFINITIONS = buildProgram(() => {});
+const DEFINITIONS = wholeProgram(() => {});
 
 /** The verdicts so far: most advice is printed many times. */
 const refusals = new Map<string, string | undefined>();
@@ -108,7 +106,7 @@ function withoutProse(words: readonly string[]): readonly string[] {
 }
 
 function parseCommand(words: readonly string[]): void {
-  const program = buildProgram(() => {}, words.includes(HELP_ALL));
+  const program = wholeProgram(() => {}, words.includes(HELP_ALL));
   const commands = program.commands.flatMap((each) => [each, ...each.commands]);
   for (const each of [program, ...commands]) each.configureOutput({ writeOut() {}, writeErr() {} });
   for (const command of commands) command.action(() => parseRequest(command));
@@ -137,10 +135,9 @@ function parseValues(command: Command, given: GivenFlags): void {
     const scalar = Object.entries(OTHER_VALUES).find(([part]) => option.flags.includes(part))?.[1];
     if (scalar !== undefined) parseFlag(option.name(), scalar, flags[option.attributeName()]);
   }
-  if (command.name() === 'quota') {
-    sweepSettingsOf(flags as unknown as QuotaFlags);
-    listedTargets(flags as unknown as QuotaFlags);
-  } else parseSettings(command.name() === 'soak' ? { ...flags, runTime: undefined } : flags);
+  const parseOwn = FLAG_PARSERS[command.name()];
+  if (parseOwn !== undefined) parseOwn(flags);
+  else parseSettings(command.name() === 'soak' ? { ...flags, runTime: undefined } : flags);
 }
 
 function withoutPlaceholders(flags: GivenFlags): GivenFlags {

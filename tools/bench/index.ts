@@ -17,6 +17,7 @@ import { tuneCompiler } from '../../runner/run/compiler.ts';
 import { unknownName } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type EngineName, runEngine } from './analytic.ts';
+import { extensionScenarios } from './extension-scenarios.ts';
 import type { Figures } from './figures.ts';
 import { describeGrowth } from './long-run.ts';
 import { inOwnProcess } from './own-process.ts';
@@ -33,25 +34,30 @@ const ON_REQUEST: readonly string[] = [
   'long-start-seeds',
   'long-local',
   'long-fitted',
-  'long-recording',
   'long-defects',
   'long-identity',
   'long-laws',
   'long-comparisons',
 ] satisfies ScenarioName[];
 
+/** These need what their extension needs, so they also run only on request. */
+const OF_EXTENSIONS = extensionScenarios();
+
 async function measure(name: string): Promise<Figures> {
   return JSON.parse(await inOwnProcess('--measure', name)) as Figures;
 }
 
 async function main(wanted: readonly string[]): Promise<void> {
-  const known = Object.keys(SCENARIOS);
+  const known = Object.keys({ ...SCENARIOS, ...OF_EXTENSIONS });
   const odd = wanted.find((name) => !known.includes(name));
   if (odd !== undefined) {
     console.error(unknownName('scenario', odd, known).message);
     process.exit(EXIT.usage);
   }
-  const names = wanted.length === 0 ? known.filter((name) => !ON_REQUEST.includes(name)) : wanted;
+  const names =
+    wanted.length === 0
+      ? Object.keys(SCENARIOS).filter((name) => !ON_REQUEST.includes(name))
+      : wanted;
   const all: Record<string, Record<string, number>> = {};
   const table = new Table({
     head: ['scenario', 'figure', 'median', 'min', 'max'],
@@ -96,7 +102,7 @@ function show(value: number): string {
 tuneCompiler();
 const [flag, name, rows] = process.argv.slice(2);
 if (flag === '--measure') {
-  const figures = await SCENARIOS[name as ScenarioName]();
+  const figures = await (OF_EXTENSIONS[String(name)] ?? SCENARIOS[name as ScenarioName])();
   process.stdout.write(JSON.stringify(figures));
 } else if (flag === '--engine') {
   const result = await runEngine(name as EngineName, Number(rows));

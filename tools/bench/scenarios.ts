@@ -4,7 +4,6 @@ import { ledgerOptions } from '../../cases/index.ts';
 import type { Case } from '../../cases/shared/case.ts';
 import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
-import { recordingCost } from '../../extensions/servers/bench/recording-cost.ts';
 import { builtFile } from '../../package-root.ts';
 import { type Observer, type RunState, UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
@@ -84,7 +83,6 @@ export const SCENARIOS = {
   'long-fitted': () => fittedRun(builtFile('cli.js'), '7401'),
   'long-local': () => localRun(builtFile('cli.js')),
   'long-timestamps': checkingCost,
-  'long-recording': recordingCost,
   'long-client-defects': defectsSeenByClients,
   'long-defects': defectsInDefaultLedger,
   'long-comparisons': comparisonPower,

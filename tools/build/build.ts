@@ -2,7 +2,7 @@
  * `npm run build`, which npm also runs on installation: builds the HTML templates, the bundle of
  * the program and the library, and the library's type declarations.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../package-root.ts';
 
@@ -17,18 +17,25 @@ const isIgnored = npm_command === 'pack' && npm_config_ignore_scripts === 'true'
 
 if (npm_lifecycle_event !== 'prepare' || !(isLinked || isIgnored)) {
   const { buildPages } = await import('./build-page.ts');
-  const { bundle } = await import('./bundle.ts');
-  const { bundleApplicationFiles } = await import('../../extensions/applications/build.ts');
+  const { bundle, bundleStandalone } = await import('./bundle.ts');
+  const { extensionBuilds } = await import('./extension-builds.ts');
   const { writeTypes } = await import('./write-types.ts');
-  const entries = {
-    cli: 'cli.ts',
-    library: 'library/index.ts',
-    'app-core': 'extensions/applications/core.ts',
-  };
-  await Promise.all([buildPages(), bundle(entries, join(DIST, 'bundle'))]);
-  await bundleApplicationFiles(join(DIST, 'bundle'));
-  writeTypes(ROOT, join(DIST, 'types'));
+  const added = await extensionBuilds();
+  const folder = join(DIST, 'bundle');
+  const entries = { cli: 'cli.ts', library: 'library/index.ts', ...added.entries };
+  await Promise.all([buildPages(), bundle(entries, folder, added.standalonePackages)]);
+  await bundleStandalone(added.standalone, folder);
+  for (const [name, text] of Object.entries(added.texts)) writeFileSync(join(folder, name), text);
+  writeTypes(ROOT, join(DIST, 'types'), added);
   // A TypeScript loader would distort the benchmarks.
-  if (process.argv[2] === 'bench')
-    await bundle({ index: 'tools/bench/index.ts' }, join(DIST, 'bench'));
+  if (process.argv[2] === 'bench') {
+    const scenarios = Object.entries(added.benchmarks).map(([name, file]) => [
+      `scenario-${name}`,
+      file,
+    ]);
+    await bundle(
+      { index: 'tools/bench/index.ts', ...Object.fromEntries(scenarios) },
+      join(DIST, 'bench'),
+    );
+  }
 }

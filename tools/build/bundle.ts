@@ -12,11 +12,11 @@ import { licenceNotices } from './licences.ts';
 const REQUIRE =
   "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
 
-/** Packages that are bundled into the HTML pages, or into the compiler for applications. */
-const IN_OTHER_FILES = ['preact', 'uplot', 'typescript'].map((name) => `node_modules/${name}/`);
+/** Packages that are bundled into the HTML pages. */
+const IN_PAGES = ['preact', 'uplot'];
 
 /** Dynamic imports that start without the simulator. */
-const LIGHT = /^runner.settings|(-command|command-line|report-soak|check-run)\.ts$/;
+const LIGHT = /^runner.settings|(-command|-options|command-line|report-soak|check-run)\.ts$/;
 /** Commands that use so many parts of a run that they would split its chunk. */
 const NEARLY_A_RUN = /(quota|report|reproduce)-command\.ts$/;
 
@@ -69,8 +69,13 @@ const LAZY_BUILT_INS: Plugin = {
  * the bundled packages.
  *
  * @param entries entry points, by their names in `folder`
+ * @param otherPackages those in other files of the folder, which also need their notices
  */
-export async function bundle(entries: Record<string, string>, folder: string): Promise<void> {
+export async function bundle(
+  entries: Record<string, string>,
+  folder: string,
+  otherPackages: readonly string[] = [],
+): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   const { metafile } = await build({
     entryPoints: entries,
@@ -93,8 +98,31 @@ export async function bundle(entries: Record<string, string>, folder: string): P
     const path = join(packageRoot(), output);
     writeFileSync(path, escapeNonAscii(restoreConstants(readFileSync(path, 'utf8'))));
   }
-  const files = [...Object.keys(metafile.inputs), ...IN_OTHER_FILES];
+  const elsewhere = [...IN_PAGES, ...otherPackages].map((name) => `node_modules/${name}/`);
+  const files = [...Object.keys(metafile.inputs), ...elsewhere];
   writeFileSync(join(folder, 'LICENCES.txt'), licenceNotices(packageRoot(), files));
+}
+
+/** Bundles each entry into one CommonJS file, because `--require` runs before all else. */
+export async function bundleStandalone(
+  entries: Record<string, string>,
+  folder: string,
+): Promise<void> {
+  await build({
+    entryPoints: entries,
+    outdir: folder,
+    outExtension: { '.js': '.cjs' },
+    bundle: true,
+    platform: 'node',
+    format: 'cjs',
+    target: 'node20',
+    banner: {
+      js: "'use strict';\nconst ownUrl = require('node:url').pathToFileURL(__filename).href;",
+    },
+    define: { 'import.meta.url': 'ownUrl' },
+    logLevel: 'error',
+    absWorkingDir: packageRoot(),
+  });
 }
 
 /** A single non-ASCII character makes Node store the whole source at two bytes a character. */

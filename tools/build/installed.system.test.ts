@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
-import { buildProgram } from '../../commands/program.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { withPage } from '../../testing/programs/browser.ts';
 import { freePorts } from '../../testing/programs/free-ports.ts';
 import { RedisServer } from '../../testing/programs/redis.ts';
@@ -166,7 +166,7 @@ describe('an installed copy', () => {
       ...inGuides,
       ...COMMANDS.map(([line]) => line.split(' ')[0]),
     ];
-    const commands = buildProgram(() => {}).commands.map((command) => command.name());
+    const commands = wholeProgram(() => {}).commands.map((command) => command.name());
     expect(commands.filter((name) => !tested.includes(name))).toEqual([]);
   });
 

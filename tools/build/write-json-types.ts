@@ -3,12 +3,14 @@
  * only the declarations that they refer to: their files import most of the simulator, and the
  * compiler would take longer to resolve those than the rest of the build takes.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { cached } from '../../base/cached.ts';
+import { filesOfExtensions } from './extension-builds.ts';
 
-const ENTRY = 'commands/json-output.ts';
+const ENTRIES = ['commands/json-output.ts', ...filesOfExtensions('json-output.ts')];
 
 /** Types that were released under another name than they have in the source. */
 const RELEASED_NAMES: Readonly<Record<string, string>> = {
@@ -22,7 +24,6 @@ const FORMER_NAMES = Object.entries({
   Anomaly2: 'HistoryAnomaly',
   BlindFinding: 'FoundDefect',
   BriefViolation: "Pick<RenderedViolation, 'rule' | 'atUs' | 'cause'>",
-  Ending: 'IncidentEnding',
   Ending2: 'ExecutionEnding',
   Limit: 'FailureThreshold',
   Outcome: 'SoakOutcome',
@@ -41,9 +42,11 @@ export function writeJsonTypes(root: string, folder: string): void {
       const { text } = declaration.name;
       return unused(RELEASED_NAMES[text] ?? text, new Set(names.values()));
     });
-  const entry = treeOf(join(root, ENTRY));
-  for (const { name } of entry.statements.flatMap(specifiersOf)) {
-    nameOf(declarationOf(entry, name.text) as Declaration);
+  for (const entry of ENTRIES.map((file) => treeOf(join(root, file)))) {
+    const exported = entry.statements.flatMap(specifiersOf);
+    for (const { name } of [...exported, ...entry.statements.filter(ts.isTypeAliasDeclaration)]) {
+      nameOf(declarationOf(entry, name.text) as Declaration);
+    }
   }
   const texts: string[] = [];
   // Iteration over a map also visits the entries that are added meanwhile.

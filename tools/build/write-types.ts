@@ -1,18 +1,22 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import ts from 'typescript';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { camelCased } from '../../runner/request/parse-flags.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
+import type { ExtensionBuild } from './extension-builds.ts';
 import { writeJsonTypes } from './write-json-types.ts';
 
-const ENTRIES = [
-  'library/index.ts',
-  'extensions/applications/index.ts',
-  'extensions/applications/setup.ts',
-];
+const LIBRARY = 'library/index.ts';
 const FLAG_FILE = 'library/run-flags.ts';
 const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
+
+/** Sources that have moved since their declarations were released, with the paths that those keep. */
+const PUBLISHED_PATHS = {
+  'cases/shared/responses.ts': 'cases/shared/client/responses.ts',
+  'checker/user-defined/rule.ts': 'checker/rule.ts',
+  'nemesis/faults/': 'nemesis/',
+};
 
 /**
  * Writes the type declarations of the library and of every file that they import. Each file is
@@ -20,17 +24,27 @@ const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
  *
  * @param root the folder of the sources
  */
-export function writeTypes(root: string, folder: string): void {
+export function writeTypes(root: string, folder: string, added: Required<ExtensionBuild>): void {
   rmSync(folder, { recursive: true, force: true });
-  const files = new Set(ENTRIES);
+  const moved = Object.entries({ ...PUBLISHED_PATHS, ...added.publishedPaths });
+  const published = (file: string): string => {
+    const [from = '', to = ''] = moved.find(([path]) => file.startsWith(path)) ?? [];
+    return (to + file.slice(from.length)).replace(/\.ts$/, '');
+  };
+  const files = new Set([LIBRARY, ...added.types]);
   // Iteration over a set also visits the entries that are added meanwhile.
   for (const file of files) {
     const source = readFileSync(join(root, file), 'utf8');
     const text = file === FLAG_FILE ? flagInterface() : declarationsOf(file, source);
-    for (const [, , , path] of text.matchAll(IMPORT)) files.add(join(dirname(file), `${path}.ts`));
-    const target = join(folder, file.replace(/\.ts$/, '.d.ts'));
+    const linked = text.replaceAll(IMPORT, (_, before: string, quote: string, path: string) => {
+      const imported = posix.join(posix.dirname(file), `${path}.ts`);
+      files.add(imported);
+      const link = posix.relative(posix.dirname(published(file)), published(imported));
+      return `${before}${quote}${link.startsWith('.') ? '' : './'}${link}.js${quote}`;
+    });
+    const target = join(folder, `${published(file)}.d.ts`);
     mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, text.replaceAll(IMPORT, '$1$2$3.js$2'));
+    writeFileSync(target, linked);
   }
   writeJsonTypes(root, folder);
 }

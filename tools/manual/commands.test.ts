@@ -3,9 +3,6 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readArguments } from '../../commands/flags/arguments.ts';
-import { buildProgram } from '../../commands/program.ts';
-import { listedTargets } from '../../extensions/quota/listed-targets.ts';
-import type { QuotaFlags } from '../../extensions/quota/quota-options.ts';
 import { packageRoot } from '../../package-root.ts';
 import { parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
@@ -14,7 +11,9 @@ import { topologyFor } from '../../runner/settings/options.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
 import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { wavetankVersion } from '../../runner/store/version.ts';
+import { FLAG_PARSERS } from '../../testing/advice/flag-parsers.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { repositoryText } from '../../testing/conventions/repository.ts';
 import { membersOf } from './declarations.ts';
 import { pages } from './pages.ts';
@@ -54,7 +53,7 @@ describe('commands in the manual', () => {
     const end = words.indexOf('>');
     const { args } = readArguments(words.slice(2, end < 0 ? undefined : end).map(inClone));
     const called: (readonly unknown[])[] = [];
-    buildProgram((...call) => called.push(call)).parse(args, { from: 'user' });
+    wholeProgram((...call) => called.push(call)).parse(args, { from: 'user' });
     // A command gets its name, its arguments, its flags and the program.
     const [command, subject] = called[0] ?? [];
     const flags = called[0]?.at(-2);
@@ -64,9 +63,9 @@ describe('commands in the manual', () => {
     if (command === 'soak') parseFlag('run-time', RUN_TIME_RANGE, runTime);
     const settings = command === 'soak' || runTime === undefined ? rest : { ...rest, runTime };
     // The targets of a sweep are a list, and no setting of a run.
-    if (command === 'quota' && 'target' in rest) {
-      expect(listedTargets(flags as QuotaFlags)).not.toEqual([]);
-    } else expect(parseSettings(settings)).toBeDefined();
+    const parseOwn = FLAG_PARSERS[String(command)];
+    if (parseOwn !== undefined) expect(() => parseOwn(flags)).not.toThrow();
+    else expect(parseSettings(settings)).toBeDefined();
     // Files of these names are written by the reader.
     if (text.includes('./my-')) return;
     if (command === 'run')

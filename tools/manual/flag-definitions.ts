@@ -6,7 +6,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Command, Option } from 'commander';
 import { groupBy } from '../../base/group-by.ts';
-import { buildProgram } from '../../commands/program.ts';
+import { wholeProgram } from '../../testing/commands/whole-program.ts';
 
 export const FLAG_DEFINITIONS = fileURLToPath(
   new URL('../../base/flag-definitions.ts', import.meta.url),
@@ -19,7 +19,7 @@ const COMMANDS_PER_LINE = 5;
 
 /** The text of `base/flag-definitions.ts`. */
 export function flagDefinitions(): string {
-  const commands = buildProgram(() => {}).commands.flatMap((each) => [each, ...each.commands]);
+  const commands = wholeProgram(() => {}).commands.flatMap((each) => [each, ...each.commands]);
   const uses = commands.flatMap((command) =>
     optionsOf(command).map((option) => ({
       row: `'${option.long?.slice(2)}', '${kindOf(option)}'`,

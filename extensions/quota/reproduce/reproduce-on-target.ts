@@ -4,8 +4,9 @@ import { Interrupt } from '../../../commands/shared/interrupt.ts';
 import { printResult, sayFor } from '../../../commands/shared/output.ts';
 import { wrap } from '../../../reports/terminal/wrap.ts';
 import { outOf } from '../../../runner/request/resolve.ts';
+import type { ServerOptions } from '../../../runner/settings/options.ts';
 import { EXIT } from '../../../runner/store/exit-code.ts';
-import type { RealTarget } from '../../servers/real-target.ts';
+import { realTarget } from '../../servers/real-target.ts';
 import { reproduceOnServer } from './on-server.ts';
 import { renderServerReproduction } from './server-reproduction-text.ts';
 
@@ -19,12 +20,13 @@ const SIMULATION_FLAGS = [
   'timeout',
 ] as const;
 
-/** With `--target`: exit code 0 if the server behaves as expected of its version. */
-export async function reproduceCommandOnServer(
+/** `wavetank reproduce --target`: exit code 0 if the server behaves as expected of its version. */
+export async function reproduceOnTarget(
   issue: string,
-  target: RealTarget,
+  where: ServerOptions,
   flags: ReproduceFlags,
 ): Promise<number> {
+  const target = realTarget(where);
   const odd = SIMULATION_FLAGS.find((name) => flags[name] !== undefined);
   if (odd !== undefined) {
     const flag = odd.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);

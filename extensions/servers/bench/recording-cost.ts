@@ -13,13 +13,11 @@ import { realTarget } from '../real-target.ts';
 import { throughput } from '../start/measure-capacity.ts';
 
 const ACCOUNTS = 1000;
-
 const SESSIONS = 8;
-
 const TURNS = 10;
 
 /** Unpaced transfers on a local cluster, with and without their timestamps in turn. */
-export async function recordingCost(): Promise<Figures> {
+export async function measure(): Promise<Figures> {
   const target = realTarget({ target: 'local', case: 'ledger' });
   const world = await openWorld({ target, passwordFile: undefined, say: console.error });
   try {

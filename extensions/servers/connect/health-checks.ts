@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import { MysqlSession, type SessionOptions } from '../../../runner/mysql-client/mysql-session.ts';
-import { TIMEOUT_MS } from '../../../runner/mysql-client/open-session.ts';
+import { PROBE_TIMEOUT_MS } from '../../../runner/mysql-client/open-session.ts';
 import { withTimeout } from '../../../runner/mysql-client/timeout.ts';
 import type { HostAndPort } from '../../../runner/settings/address.ts';
 import { type HealthCheck, SlowServer } from './health-probe.ts';
@@ -46,7 +46,7 @@ export function sqlCheck(options: SessionOptions, sql: string): HealthCheck {
         await session.execute(sql);
       } catch (error) {
         close();
-        if (performance.now() - startedMs >= TIMEOUT_MS) throw error;
+        if (performance.now() - startedMs >= PROBE_TIMEOUT_MS) throw error;
         // Perhaps only this connection was closed.
         await reconnectAndRun();
       }
@@ -60,7 +60,7 @@ export function portCheck({ host, port }: HostAndPort): HealthCheck {
     async run() {
       const socket = connect({ host, port });
       try {
-        await withTimeout(once(socket, 'connect'), TIMEOUT_MS);
+        await withTimeout(once(socket, 'connect'), PROBE_TIMEOUT_MS);
       } finally {
         socket.destroy();
       }

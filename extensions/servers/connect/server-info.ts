@@ -1,5 +1,6 @@
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
+import type { ServerProduct } from '../../../runner/settings/target.ts';
 import { textOf } from './server-queries.ts';
 
 /** Connections besides those of the concurrent clients: verifier, readers, probe and heartbeat. */
@@ -22,7 +23,7 @@ export const TIDB_ONLY = [
 ] as const;
 
 export interface ServerVersion {
-  readonly product: 'TiDB' | 'MariaDB' | 'MySQL';
+  readonly product: ServerProduct;
   /** `TiDB v8.5.0`, `MariaDB 10.11.6`. */
   readonly name: string;
   /** Whether it is a TiDB that runs on unistore instead of TiKV. */

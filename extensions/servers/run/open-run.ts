@@ -1,3 +1,9 @@
+/**
+ * One run on real servers. This file opens them, and decides what becomes of them afterwards.
+ * `assemble-target.ts` gives the run its case and its plan, `real-phases.ts` adds the observers,
+ * and `real-checker.ts` the checks that only real servers have.
+ */
+
 import { compose } from '../../../checker/checker.ts';
 import type { ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../../reports/model/run-report.ts';
@@ -5,19 +11,52 @@ import type { PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { withFindings } from '../../../runner/report/render.ts';
 import type { ExplainFailure } from '../../../runner/run/explain-failure.ts';
 import { isInterrupted } from '../../../runner/run/explain-failure.ts';
-import type { SaveLate } from '../../../runner/run/open-run.ts';
+import type { KeptCluster, OpenCluster, SaveLate } from '../../../runner/run/open-run.ts';
 import { execute } from '../../../runner/run/open-run.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
-import type { RealInput } from '../index.ts';
-import type { ClusterKeeper } from '../start/processes/cluster-keeper.ts';
+import { ClusterKeeper } from '../start/processes/cluster-keeper.ts';
+import { assembleTarget, type RealInput } from './assemble-target.ts';
+
+export const openOnServers: OpenCluster = openerWith(undefined);
+
+export function keepCluster(): KeptCluster {
+  const keeper = new ClusterKeeper();
+  return { open: openerWith(keeper), close: () => keeper.close() };
+}
+
+function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
+  return async ({ options, kind }, folder, observer, { isUnattended = false, out }) => {
+    const open = (): Promise<RealInput> =>
+      assembleTarget(options, observer, kind, { isUnattended, out, keeper });
+    const input = await open().catch(async (error: unknown) => {
+      // A kept cluster may crash while this run connects to it.
+      if (await keeper?.close()) return open();
+      throw error;
+    });
+    const executeRun = (saveLate: SaveLate): Promise<PhasesResult> => {
+      if (input.fileText === undefined) return executeOnServers(input, folder);
+      if (keeper !== undefined) return keepingCluster(input, folder, keeper, saveLate);
+      // The failing seeds of one night would fill the disk.
+      return isUnattended ? executeOnServers(input, folder) : keepingData(input, folder);
+    };
+    return { input, options: input.options, execute: executeRun, explain: explainByScripts };
+  };
+}
+
+function executeOnServers(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
+  return execute(input, folder, () => {
+    folder.writeRecord({ ...folder.readRecord(), options: input.options });
+    if (input.fileText) folder.write(FILES.servers, input.fileText);
+  });
+}
 
 /** The verdict is known only after the servers have stopped, so their data waits for it. */
-export async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
+async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
   const { cluster } = input;
   cluster.holdsData = true;
   try {
-    const result = await execute(input, folder, input);
+    const result = await executeOnServers(input, folder);
     if (compose(result.checks).verdict !== 'invalid') return result;
     const data = await cluster.dispose(folder.file(FILES.serverData));
     return data ? withServers(result, { data }) : result;
@@ -26,7 +65,7 @@ export async function keepingData(input: RealInput, folder: RunFolder): Promise<
   }
 }
 
-export async function keepingCluster(
+async function keepingCluster(
   input: RealInput,
   folder: RunFolder,
   keeper: ClusterKeeper,
@@ -36,7 +75,7 @@ export async function keepingCluster(
   const { seeds: earlierSeeds } = keeper;
   keeper.take();
   cluster.isKept = true;
-  const own = await execute(input, folder, input).catch(async (error: unknown) => {
+  const own = await executeOnServers(input, folder).catch(async (error: unknown) => {
     await keeper.close();
     throw error;
   });
@@ -75,12 +114,10 @@ function withServers(result: PhasesResult, added: Partial<ServersSummary>): Phas
   };
 }
 
-export const explainByScripts: ExplainFailure = async (report, options, request) => {
+const explainByScripts: ExplainFailure = async (report, options, request) => {
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { shrinkNewFindings } = await import(
-    '../../extensions/servers/findings/shrink-new-findings.ts'
-  );
+  const { shrinkNewFindings } = await import('../findings/shrink-new-findings.ts');
   const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
   return withFindings(report, await shrinkNewFindings(report.contract.findings, options, control));
 };

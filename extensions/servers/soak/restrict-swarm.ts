@@ -12,6 +12,7 @@ import type { Settings } from '../../../runner/settings/settings.ts';
 import { assertCounts, targetOf } from '../../../runner/settings/target.ts';
 import type { Swarm } from '../../../runner/soak/swarm.ts';
 import { assertHasQuota, releaseOf } from '../connect/server-info.ts';
+import { openWorld } from '../open-world.ts';
 import type { RealTarget } from '../real-target.ts';
 import { realTarget, rejectImpossibleFaults, withNodesOf } from '../real-target.ts';
 import { possibleOn } from './generate-on-target.ts';
@@ -67,7 +68,6 @@ async function askServers(
   plan: FaultPlan,
   { options, say, out }: SoakStart,
 ): Promise<Pick<Swarm, 'product' | 'version'>> {
-  const { openWorld } = await import('../../extensions/servers/open-world.ts');
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
   say(`checking which faults ${target.name} supports`);
   // The first seed drops the table that this leaves behind.
