@@ -1,6 +1,32 @@
-import { ADDITIONS } from './additions.ts';
-import type { SoakNemesis } from './nemesis.ts';
-import { TIPOCKET_NEMESES } from './tipocket.ts';
+/** The nemeses that inject one kind of fault. Their order decides what each seed of a soak draws. */
+
+import { CLOCK_SKEWS } from './clock-skew.ts';
+import { DISK_FAULTS } from './disk.ts';
+import { ADDED_SHUFFLES, SHUFFLES } from './leader-shuffle.ts';
+import type { AddedEntry, SoakNemesis } from './nemesis.ts';
+import { ADDED_NETWORK_FAULTS, NETWORK_FAULTS } from './network.ts';
+import { PAUSE } from './pause.ts';
+import { KILLS } from './random-kill.ts';
+import { ROLLING_RESTART, ROLLING_RESTART_ENTRY } from './rolling-restart.ts';
+import { SCALING } from './scaling.ts';
+
+/** tipocket's nemeses, with its names and figures. */
+export const TIPOCKET_NEMESES = {
+  ...KILLS,
+  ...NETWORK_FAULTS,
+  ...CLOCK_SKEWS,
+  ...SHUFFLES,
+  ...SCALING,
+};
+
+/** The nemeses that this project adds to tipocket's. A new one goes last. */
+const ADDITIONS = {
+  ...ADDED_NETWORK_FAULTS,
+  ...PAUSE,
+  ...DISK_FAULTS,
+  ...ADDED_SHUFFLES,
+  [ROLLING_RESTART]: ROLLING_RESTART_ENTRY,
+} satisfies Record<string, AddedEntry>;
 
 /** The nemeses from which `storm` and `mix` are composed. */
 export const ENTRIES = { ...TIPOCKET_NEMESES, ...ADDITIONS };

@@ -35,8 +35,11 @@ import { stormOf } from './storm.ts';
  * A few targets are roles, because only the running cluster knows which node has them: `pd-leader`
  * is resolved when the fault begins, and the fault's record names the node.
  *
- * To add a nemesis, add an entry to `additions.ts`. To add a kind of fault, start with `FaultName`
- * in `fault-kinds.ts` and follow the compiler's errors.
+ * The files of this folder are the nemeses, by subject. `faults/` has the kinds of fault and their
+ * targets, and `plan/` turns the rounds of nemeses into a plan.
+ *
+ * To add a nemesis, add it to the end of `ADDITIONS` in `entries.ts`. To add a kind of fault, start
+ * with `FaultName` in `faults/fault-kinds.ts` and follow the compiler's errors.
  */
 
 export { nemesisOf };

@@ -3,11 +3,11 @@
  * Wavetank's durations. A soak does not choose among them, because the other nemeses cover them.
  */
 
+import { TIPOCKET_NEMESES } from './entries.ts';
 import type { FaultName } from './faults/fault-kinds.ts';
 import { nodesOfKind, oneOf, someOf, type TargetKind } from './faults/targets.ts';
 import type { Nemesis, NemesisEntry, Occasion } from './nemesis.ts';
 import { type FaultSpec, onOneNode, roundOf } from './plan/round.ts';
-import { TIPOCKET_NEMESES } from './tipocket.ts';
 
 const PARTITIONS = {
   'partition-one': sameAs('partition_one'),

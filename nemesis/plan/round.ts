@@ -4,6 +4,12 @@ import type { FaultOfRound, Occasion, RandomSource, Round } from '../nemesis.ts'
 
 // The nemeses import no code of the cluster, so they define these units themselves.
 export const MS_US = 1000;
+/** Longer than an election, shorter than it takes for a store to count as down. */
+export const FIVE_MINUTES_US = 300 * SECOND_US;
+/**
+ * Upper bound of `pick`. Every number of candidates up to 6 divides it, so the choice is uniform.
+ */
+export const PICKS = 60;
 
 /** Whole seconds in `[from, to)`, as µs. */
 export function secondsUs(random: RandomSource, from: number, to: number): number {

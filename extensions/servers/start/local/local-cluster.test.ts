@@ -4,9 +4,9 @@ import { parse } from 'smol-toml';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { AFTERMATH_US } from '../../../../checker/causes/fault-table.ts';
 import { ISSUE_RUN } from '../../../../commands/reproduce/issue-32624.ts';
+import { TIPOCKET_NEMESES } from '../../../../nemesis/entries.ts';
 import type { FaultPlan } from '../../../../nemesis/plan/plan.ts';
 import { planProblems } from '../../../../nemesis/plan/plan-problems.ts';
-import { TIPOCKET_NEMESES } from '../../../../nemesis/tipocket.ts';
 import { decidePlan } from '../../../../runner/settings/decide-plan.ts';
 import {
   type RunOptions,

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { TIPOCKET_NEMESES } from '../../../../nemesis/entries.ts';
 import { topologyOf } from '../../../../nemesis/faults/targets.ts';
 import { JEPSEN_NEMESES } from '../../../../nemesis/jepsen.ts';
-import { TIPOCKET_NEMESES } from '../../../../nemesis/tipocket.ts';
 import { writePlan } from '../../../../runner/settings/write-yaml.ts';
 import { LocalMachine } from '../../testing/local-machine.ts';
 import { nemesisTour } from '../../testing/nemesis-tour.ts';
