@@ -13,7 +13,7 @@ export const EXTENSIONS: Readonly<Record<string, Extension>> = {
   servers: {
     uses: ['serve'],
     provides: {
-      serverTargets: () => import('./extensions/servers/server-targets.ts'),
+      serverTargets: () => import('./extensions/servers/index.ts'),
       serverRuns: () => import('./extensions/servers/run/open-run.ts'),
       serverSoaks: () => import('./extensions/servers/soak/index.ts'),
       serverFindings: () => import('./extensions/servers/findings/index.ts'),

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { EXTENSIONS } from './extensions.ts';
 import { LongFilesFirst } from './testing/setup/file-order.ts';
 import { MissingProgramsReporter } from './testing/setup/missing-programs.ts';
 
@@ -15,7 +16,15 @@ const HAS_WORKERS_FLAG = process.argv.some((word) => /^--max-?workers/i.test(wor
 /** The second tier: tests that need servers, a browser, signals, or many processes or seeds. */
 const SYSTEM = '**/*.system.test.ts';
 
-const NO_TESTS = ['**/node_modules', 'dist', 'store'];
+/** These compare the manual and the tarball with the whole product, so they need its extensions. */
+const OF_WHOLE_PRODUCT = [
+  'tools/manual/**',
+  'tools/build/installed.system.test.ts',
+  'commands/released-manuals.system.test.ts',
+];
+const HAS_EXTENSIONS = Object.keys(EXTENSIONS).length > 0;
+
+const NO_TESTS = ['**/node_modules', 'dist', 'store', ...(HAS_EXTENSIONS ? [] : OF_WHOLE_PRODUCT)];
 const BUILD = 'testing/setup/current-build.ts';
 
 /** Files share a process, one after the other: modules are loaded and compiled once. */

@@ -182,10 +182,10 @@ test('a search for memory defects that version 0.4.0 saved runs its statements a
 });
 
 describe.each([
-  ['0.5.0', 7, 'seventh', 'kept/ledger/20270101T055948Z-1', 'kept/soak/20270101T060023Z'],
-  ['0.6.0', 8, 'eighth', 'kept/ledger/20270101T204255Z-1', 'kept/soak/night'],
-])('a store written by version %s', (_, recorded, ordinal, run, soak) => {
-  const STORE = fileURLToPath(new URL(`../testing/${ordinal}-trace/`, import.meta.url));
+  ['0.5.0', 7, 'kept/ledger/20270101T055948Z-1', 'kept/soak/20270101T060023Z'],
+  ['0.6.0', 8, 'kept/ledger/20270101T204255Z-1', 'kept/soak/night'],
+])('a store written by version %s', (release, recorded, run, soak) => {
+  const STORE = fileURLToPath(new URL(`../testing/releases/${release}/`, import.meta.url));
 
   test('replays the session panic of its ledger', async () => {
     const { stdout } = await wavetankIn(STORE, 'replay', run, '--json');

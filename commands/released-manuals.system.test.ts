@@ -27,7 +27,9 @@ async function parseOnly(words: readonly string[]): Promise<void> {
 
 test.each(RELEASES)('the commands of the manual of %s still work', async (release) => {
   const folder = dirname(project(release, { 'package.json': '{}' }));
-  for (const line of textOf(`testing/released-manuals/${release}.txt`).trim().split(/\r?\n/)) {
+  for (const line of textOf(`testing/releases/${release}/manual-commands.txt`)
+    .trim()
+    .split(/\r?\n/)) {
     const [command = '', output] = line.split(' > ');
     const [expected, ...words] = command.split(' ');
     if (expected === '-') {

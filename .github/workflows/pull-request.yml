@@ -51,7 +51,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
-      - run: npm run test:system -- app/command/service commands/parallel
+      - run: npm run test:system -- applications/command/service commands/run/parallel
       - run: npx wavetank run ledger --run-time 1m --seed 1
 
   alpine:

@@ -20,9 +20,12 @@ const report = (...args: string[]) => wavetankIn(home, 'report', ...args, '--no-
 
 beforeAll(() => {
   home = mkdtempSync(join(tmpdir(), 'wavetank-compare-'));
-  for (const nth of ['first', 'third']) {
-    const kept = fileURLToPath(new URL(`../../testing/${nth}-trace/kept`, import.meta.url));
-    cpSync(kept, join(home, nth), { recursive: true });
+  for (const [name, release] of [
+    ['first', '0.1.0'],
+    ['third', '0.2.0'],
+  ] as const) {
+    const kept = fileURLToPath(new URL(`../../testing/releases/${release}/kept`, import.meta.url));
+    cpSync(kept, join(home, name), { recursive: true });
   }
   const lost = SAMPLE_RESULTS.filter(({ seed }) => seed === '10');
   saveNight(join(home, 'store'), 1, measuredSeeds(100, 20));

@@ -16,12 +16,38 @@
  *   regions: `cluster/` splits their tables, follows them through PD, and decides whether a fault
  *   met them. `server-failures.ts` hands crashes and alarms to the judge, as findings.
  * - `audit/`: locks, indexes and replicas after the final reads.
- * - The files of this folder assemble a run.
- * - `repeat/`: a finding is reduced, measured and replayed.
+ * - The files of this folder open the servers of a target. This one answers the core's questions
+ *   about a target.
+ * - `findings/`: a finding is reduced, measured and replayed.
+ * - `run/`: one run, with its case, its plan and its observers.
+ * - `soak/`, `preflight/` and `export/`: the commands of those names.
  *
- * Read `target.ts` (how real servers differ from the simulation), `real-target.ts` (the servers
- * behind each kind of `--target`), `open-world.ts` (start and connect), `assemble-target.ts` (the
- * case and plan of a run), and then `real-phases.ts` (its observers).
+ * Read `runner/settings/servers-target.ts` (how real servers differ from the simulation),
+ * `real-target.ts` (the servers behind each kind of `--target`), `open-world.ts` (start and
+ * connect), and then `run/open-run.ts`.
  *
  * A fault that cannot be healed ends the run as *unknown*.
  */
+
+import type { Topology } from '../../nemesis/faults/targets.ts';
+import type { RunOptions, ServerOptions } from '../../runner/settings/options.ts';
+import { nemesisProblem } from './nemesis-support.ts';
+import { realTarget, withNodesOf } from './real-target.ts';
+
+export function withNodes(options: RunOptions): RunOptions {
+  return withNodesOf(realTarget(options), options);
+}
+
+export async function discoverNodes(options: RunOptions): Promise<Topology | undefined> {
+  return realTarget(options).discoverNodes?.();
+}
+
+export function isDisposable(options: ServerOptions): boolean {
+  return realTarget(options).isDisposable;
+}
+
+export function nemesisProblems(given: RunOptions): (nemesis: string) => string | undefined {
+  const target = realTarget({ ...given, isOnlyListed: true });
+  const options = withNodesOf(target, given);
+  return (nemesis) => nemesisProblem(nemesis, target, options);
+}

@@ -255,15 +255,15 @@ describe('a valid ledger run', () => {
 
 it('shows the saved runs of releases 0.1.0 and 0.2.0', async () => {
   const saved = (path: string) =>
-    readStoredReport(fileURLToPath(new URL(`../../testing/${path}`, import.meta.url)));
-  await viewing(saved('first-trace/kept/ledger/20261218T165838Z-3'), async (page) => {
+    readStoredReport(fileURLToPath(new URL(`../../testing/releases/${path}`, import.meta.url)));
+  await viewing(saved('0.1.0/kept/ledger/20261218T165838Z-3'), async (page) => {
     await textOf(page, '#summary').toMatch(
       /acc2 has causality id 7 twice.*ledger.causality-unique/,
     );
     await textOf(page, '.operations').toMatch(/#17.*#19/);
-    await show(page, saved('third-trace/kept/bank/20261226T062335Z-1'));
+    await show(page, saved('0.2.0/kept/bank/20261226T062335Z-1'));
     await textOf(page, '#data-rows').toContain('bank(1)');
-    await show(page, saved('third-trace/kept/ledger/20261226T062338Z-2'));
+    await show(page, saved('0.2.0/kept/ledger/20261226T062338Z-2'));
     await textOf(page, '#money').toContain('4 verifications');
     await textOf(page, '#checks').toContain('not recorded');
   });

@@ -8,13 +8,13 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { CASES, type CaseName } from '../../cases/index.ts';
 import { ApplicationChecker } from '../../checker/application/checks.ts';
 import { ErrorCauses } from '../../checker/causes/error-causes.ts';
-import type { FaultPeriods } from '../../checker/causes/fault-periods.ts';
 import { QuorumProgress } from '../../checker/causes/quorum-progress.ts';
-import { CheckCollector, failureIn, runChecks } from '../../checker/check.ts';
+import { CheckCollector, failureIn } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
 import { CONTRACT_CHECKS, ContractChecker } from '../../checker/contract/contract-checker.ts';
 import { UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import { FindingGroups } from '../../checker/contract/finding-groups.ts';
+import { checkLeaks } from '../../checker/growth/leak-checks.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import { HealingJudge } from '../../checker/healing/judge.ts';
 import { LedgerLog } from '../../checker/ledger/ledger-log.ts';
@@ -32,8 +32,6 @@ import { FinalAudit } from '../../cluster/checks/final/final-audit.ts';
 import { MemoryAuditLog } from '../../cluster/checks/memory/memory-audit-log.ts';
 import { RaftState } from '../../cluster/checks/state/raft-state.ts';
 import { ClusterTruth } from '../../cluster/inspect/truth.ts';
-import { type AuditedServers, DataAudit } from '../../extensions/servers/audit/data-audit.ts';
-import { ResourceWatch } from '../../extensions/servers/observe/growth/resource-watch.ts';
 import { rowsOfRun } from '../../reports/summary/run-rows.ts';
 import { checksIn, isRuleId, RULES } from '../../rules/catalogue/index.ts';
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
@@ -56,6 +54,8 @@ const SMALL: Settings = {
 const KILL = { nemesis: 'hand', fault: 'kill', target: 'tikv-1', parameters: {} } as const;
 const PLAN = { faults: [{ ...KILL, atUs: 12 * SECOND_US, untilUs: 15 * SECOND_US }] };
 const AUDITS = AUDIT_CHECKS.map(({ name }) => name);
+/** The extension for real servers tests these. */
+const OF_SERVERS = [...SERVER_AUDIT_CHECKS, ...checkLeaks([], 0, 'a slip')].map(({ name }) => name);
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -111,25 +111,8 @@ function resultsOutsideRuns(): CheckResult[] {
   ];
 }
 
-/** The audits of real servers, on servers whose every access throws. */
-async function resultsOfServers(): Promise<CheckResult[]> {
-  let nowUs = 0;
-  const clock = {
-    nowUs: () => nowUs,
-    async sleep(us: number) {
-      nowUs += us;
-    },
-    every() {},
-  };
-  const audit = await new DataAudit({ ...clock, connect: slip } as unknown as AuditedServers).run();
-  const periods = Object.defineProperty({}, 'endedCount', { get: slip }) as FaultPeriods;
-  const growth = new ResourceWatch([], clock, periods);
-  await growth.finish(() => {});
-  return [...runChecks(SERVER_AUDIT_CHECKS, audit), ...growth.results()];
-}
-
 test('every check of the catalogue is unknown if it throws', async () => {
-  const results = await resultsOfServers();
+  const results: CheckResult[] = [];
   // Every check takes this last step.
   breakMethod(CheckCollector, 'outcome');
   results.push(...(await smallRun()), ...resultsOutsideRuns(), new HealingJudge().result());
@@ -140,7 +123,7 @@ test('every check of the catalogue is unknown if it throws', async () => {
     [name, name.replace(/^[^.]*/, 'case')].find(isRuleId) ?? 'case.own-rule';
   const failed = new Set(failedIn(results).map(ruleOf));
   // The rules of requests only explain a failure in its replay, and have no verdict.
-  const checks = checksIn(RULES).filter((id) => !(id in REQUEST_RULES));
+  const checks = checksIn(RULES).filter((id) => !(id in REQUEST_RULES || OF_SERVERS.includes(id)));
   expect(checks.filter((id) => !failed.has(id))).toEqual([]);
   expect(results.filter(({ verdict }) => verdict !== 'unknown')).toEqual([]);
 });

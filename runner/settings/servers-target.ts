@@ -1,7 +1,6 @@
 /**
- * Real servers as a target, beside `runner/settings/simulated-target.ts`. Every command and the
- * report's page load this file, so it imports nothing else of its folder. `real-target.ts` opens
- * them.
+ * What the settings of a run need to know about real servers, without any code that reaches them.
+ * The extension `servers` opens them.
  */
 
 import { hasFeature, isAffected } from '../../base/releases.ts';

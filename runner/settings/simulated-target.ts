@@ -1,6 +1,6 @@
 /**
- * The simulated cluster as a target, beside `runner/settings/servers-target.ts`. Every command
- * loads this file, so it imports nothing else of its folder. `assemble.ts` builds the cluster.
+ * What the settings of a run need to know about the simulated cluster, without loading it.
+ * `runner/simulation/assemble.ts` builds the cluster.
  */
 
 import { smallSearch } from '../../cases/memory/search-profile.ts';

@@ -1,7 +1,6 @@
 /**
- * What a run is aimed at. `runner/settings/simulated-target.ts` and
- * `runner/settings/servers-target.ts` each supply one `RunTarget`, and only `targetOf` chooses
- * between them.
+ * What a run is aimed at. `simulated-target.ts` and `servers-target.ts` each supply one
+ * `RunTarget`, and only `targetOf` chooses between them.
  *
  * A field is a fact that every target has to state. Where a step exists only with a trace, or only
  * on the wall clock, its code asks `isSimulated` instead.

@@ -12,7 +12,7 @@ import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import { repositoryFiles, repositoryText } from './repository.ts';
 
 const SOURCES = repositoryFiles()
-  .filter((path) => /(?<!\.test)\.ts$/.test(path) && !path.startsWith('testing/'))
+  .filter((path) => /(?<!\.test)\.ts$/.test(path) && !/(^|\/)testing\//.test(path))
   .map((path) => ({ path, text: repositoryText(path) }));
 
 function filesWith(text: string): string[] {

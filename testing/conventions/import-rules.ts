@@ -1,8 +1,11 @@
 /**
  * The allowed imports of each folder, at run time and for types only, as dependency-cruiser rules.
  * Nodes of different kinds (`tikv`, `pd`, `tidb`) share types and communicate through messages.
+ * `cruise-imports.ts` applies the rules.
  */
-import { cruise, type IForbiddenRuleType, type IViolation } from 'dependency-cruiser';
+
+import type { IForbiddenRuleType } from 'dependency-cruiser';
+import { EXTENSIONS } from '../../extensions.ts';
 
 interface Direction {
   /** Pattern of the importing paths. */
@@ -36,7 +39,11 @@ const RUNNER = '^runner/';
 const COMMANDS = '^commands/';
 const REPORTS = '^reports/';
 const CLUSTER = '^cluster/';
-const TESTS = '(\\.test\\.tsx?$|^testing/)';
+const EXTENSION = '^extensions/';
+/** The only file of the core that may import an extension. */
+const TABLE = '^extensions\\.ts$';
+const TEST_SUPPORT = '^(?:testing|extensions/[^/]+/testing)/';
+export const TESTS = `\\.test\\.tsx?$|${TEST_SUPPORT}`;
 
 const DIRECTIONS: Readonly<Record<string, Direction>> = {
   base: { from: BASE, may: [], mayKnow: [] },
@@ -61,9 +68,10 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     mayKnow: [
       '^cluster/tidb/index\\.ts$',
       '^cluster/inspect/',
+      '^cluster/checks/memory/memory-record\\.ts$',
       '^cluster/shared/columns/',
       '^cluster/shared/(failed-request|session)\\.ts$',
-      '^nemesis/(fault|fault-kinds|targets)\\.ts$',
+      '^nemesis/faults/',
     ],
   },
   cases: {
@@ -81,11 +89,10 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     may: [
       '^(?!\\w+/)',
       'node_modules/',
-      '^nemesis/fault-kinds\\.ts$',
+      '^nemesis/faults/fault-kinds\\.ts$',
       '^checker/contract/(?:finding|scenario-sql|signature|triggers)\\.ts$',
       // Each check puts its own counters into words.
-      '^checker/(?:catalogue|counters|row-subject)\\.ts$',
-      '^checker/(?:quota/breach-counts|recovery/downtime-words)\\.ts$',
+      '^checker/(?:counters|quota/breach-counts|recovery/downtime-words)\\.ts$',
       '^checker/rows/',
     ],
     mayKnow: [CHECKER, NEMESIS, CLUSTER],
@@ -117,14 +124,20 @@ function directionRules(name: string, direction: Direction): IForbiddenRuleType[
 /** Folders in layers, lowest first. A folder imports only lower ones, and that includes types. */
 const LAYERS: readonly string[] = [
   'reports/model/',
-  'reports(?!/model)/',
-  'runner/signatures/',
-  // Settings depend on the value of each target, which must not load the code that runs it.
-  'runner/(?:settings/|(?:simulation|servers)/target\\.ts$)',
-  'runner/store(?!/signatures)/',
+  'reports/terminal/',
+  'reports/wording/',
+  'reports/failures/',
+  'reports/summary/',
+  'reports/drawing/',
+  'reports/(?:bug-report|comparison|store-index)/',
+  'reports/text/',
+  'reports/html/',
+  'reports/(?:ci|page)/',
+  'runner/(?:logs|mysql-client|signatures)/',
+  'runner/settings/',
+  'runner/store/',
   'runner/phases/',
-  'runner/simulation/(?!target\\.ts$)',
-  'extensions/servers/(?!target\\.ts$)',
+  'runner/simulation/',
   'runner/report/',
   'runner/run/',
   'runner/worker/',
@@ -134,13 +147,12 @@ const LAYERS: readonly string[] = [
   'runner/soak/',
   'commands/flags/',
   'commands/shared/',
-  'commands(?!/flags|/shared)/',
+  'commands/(?!flags/|shared/)',
   'library/',
-  'app/',
   'tools/',
 ];
 
-/** The layers inside `extensions/servers/`. Its own files assemble a run. */
+/** The layers inside `extensions/servers/`. Its own files open the servers of a target. */
 const SERVER_LAYERS: readonly string[] = [
   'connect/',
   'logs/',
@@ -149,9 +161,27 @@ const SERVER_LAYERS: readonly string[] = [
   'start/',
   'observe/',
   'audit/',
-  '(?!target\\.ts$)[^/]+$',
-  'repeat/',
+  '[^/]+\\.ts$',
+  'findings/',
+  'run/',
+  '(?:soak|preflight|export|bench)/',
 ];
+
+/** The only sibling folders, at any depth, that may import each other at run time, and why. */
+export const MUTUAL_FOLDERS: Readonly<Record<string, string>> = {
+  'cluster/tidb/copr ↔ cluster/tidb/txn':
+    'a transaction starts coprocessor scans, and their workers back off with its budget',
+};
+
+/** An extension imports only those that its entry in the table names, also in its tests. */
+function extensionRules(): IForbiddenRuleType[] {
+  return Object.entries(EXTENSIONS).map(([name, { uses = [] }]) => ({
+    name: 'an-extension-imports-only-those-that-it-uses',
+    severity: 'error',
+    from: { path: `${EXTENSION}${name}/` },
+    to: { path: EXTENSION, pathNot: [name, ...uses].map((each) => `${EXTENSION}${each}/`) },
+  }));
+}
 
 function layerRules(patterns: readonly string[]): IForbiddenRuleType[] {
   return patterns.slice(0, -1).map((path, at) => ({
@@ -167,8 +197,22 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   ...Object.entries(DIRECTIONS).flatMap(([name, direction]) => directionRules(name, direction)),
   ...layerRules(LAYERS.map((layer) => `^${layer}`)),
   ...layerRules(SERVER_LAYERS.map((layer) => `^extensions/servers/${layer}`)),
+  ...extensionRules(),
   {
-    name: 'the-core-imports-no-node-builtin',
+    name: 'the-core-imports-no-extension',
+    comment: 'this includes types, tools and tests, so that all of them work without extensions',
+    severity: 'error',
+    from: { pathNot: [EXTENSION, TABLE] },
+    to: { path: EXTENSION },
+  },
+  {
+    name: 'the-table-loads-extensions-on-demand',
+    severity: 'error',
+    from: { path: TABLE },
+    to: { path: EXTENSION, dynamic: false },
+  },
+  {
+    name: 'deterministic-code-imports-no-node-builtin',
     severity: 'error',
     from: { path: [BASE, RULES, CLUSTER, CHECKER, CASES, NEMESIS], pathNot: TESTS },
     to: { dependencyTypes: ['core'] },
@@ -176,7 +220,10 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   {
     name: 'tidb-is-imported-only-through-its-index',
     severity: 'error',
-    from: { path: [ASSEMBLY, RUNNER, '^(?:cli|commands|library|app|tools)\\b'], pathNot: TESTS },
+    from: {
+      path: [ASSEMBLY, RUNNER, EXTENSION, '^(?:cli|commands|library|tools)\\b'],
+      pathNot: TESTS,
+    },
     to: { path: TIDB, pathNot: ['^cluster/tidb/index\\.ts$', LANGUAGE] },
   },
   {
@@ -197,36 +244,28 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   },
   {
     name: 'no-cycle',
-    comment: 'type-only imports load nothing, so they cannot form a cycle',
+    comment: 'type-only imports load nothing, and the table of extensions loads them late',
     severity: 'error',
     from: {},
-    to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+    to: { circular: true, viaOnly: { pathNot: TABLE, dependencyTypesNot: ['type-only'] } },
   },
   {
     name: 'nothing-imports-the-command-line',
     severity: 'error',
-    from: {
-      pathNot: [
-        '^cli\\.ts$',
-        COMMANDS,
-
-        '^tools/',
-        '^testing/(?:program|command-line|advice/accepted-advice)\\.ts$',
-      ],
-    },
-    to: { path: ['^cli\\.ts$', '^commands/[\\w-]+\\.ts$', '^commands/(?:flags|shared)/'] },
+    from: { pathNot: ['^cli\\.ts$', COMMANDS, '^tools/', TESTS] },
+    to: { path: ['^cli\\.ts$', '^commands/(?:command-line|program)\\.ts$'] },
   },
   {
     name: 'the-libraries-import-no-command',
     severity: 'error',
-    from: { path: '^(?:library|app)/', pathNot: TESTS },
+    from: { path: '^(?:library|extensions/applications)/', pathNot: TESTS },
     to: { path: COMMANDS },
   },
   {
     name: 'only-tests-import-testing',
     severity: 'error',
     from: { pathNot: [TESTS, '^tools/', '^vitest\\.config\\.ts$'] },
-    to: { path: '^testing/' },
+    to: { path: TEST_SUPPORT },
   },
   {
     name: 'every-import-resolves',
@@ -235,79 +274,3 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
     to: { couldNotResolve: true },
   },
 ];
-
-/** Result of checking the imports. */
-export interface Cruise {
-  /** Number of files whose imports were read. */
-  readonly modules: number;
-  /** One line for each import that violates a rule. */
-  readonly violations: readonly string[];
-  /** The largest import cycle, including type-only imports. */
-  readonly largestCycle: readonly string[];
-}
-
-/** Applications with dependencies of their own, which are not installed by default. */
-export const OWN_PACKAGE = 'extensions/applications/compatibility/apps/';
-
-/** Checks the imports of all files in these folders against the rules. */
-export async function cruiseImports(baseDir: string, folders: string[]): Promise<Cruise> {
-  const { output } = await cruise(folders, {
-    baseDir,
-    tsPreCompilationDeps: true,
-    doNotFollow: { path: 'node_modules' },
-    // A test may import from anywhere, and the compiler resolves its imports.
-    exclude: { path: [OWN_PACKAGE, '\\.test\\.ts$'] },
-    enhancedResolveOptions: {
-      exportsFields: ['exports'],
-      conditionNames: ['import', 'node', 'default', 'types'],
-      // Otherwise each manifest is read again every few seconds.
-      cachedInputFileSystem: { cacheDuration: 1_800_000 },
-    },
-    skipAnalysisNotInRules: true,
-    ruleSet: { forbidden: [...IMPORT_RULES] },
-    validate: true,
-  });
-  if (typeof output === 'string') throw new Error('dependency-cruiser returned text');
-  const { violations } = output.summary;
-  return {
-    modules: output.modules.filter(({ source }) => !source.includes('node_modules')).length,
-    violations: violations.map(describeViolation),
-    largestCycle: largestCycle(
-      new Map(
-        output.modules.map(({ source, dependencies }) => [
-          source,
-          dependencies.map(({ resolved }) => resolved),
-        ]),
-      ),
-    ),
-  };
-}
-
-/** The largest strongly connected component of the import graph (Tarjan's algorithm). */
-function largestCycle(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
-  const lowest = new Map<string, number>();
-  const open: string[] = [];
-  let largest: readonly string[] = [];
-  const visit = (file: string): number => {
-    const number = lowest.size;
-    lowest.set(file, number);
-    open.push(file);
-    let low = number;
-    for (const other of imports.get(file) ?? []) {
-      low = Math.min(low, lowest.get(other) ?? visit(other));
-    }
-    lowest.set(file, low);
-    if (low < number) return low;
-    const component = open.splice(open.indexOf(file));
-    for (const one of component) lowest.set(one, Number.POSITIVE_INFINITY);
-    if (component.length > largest.length) largest = component;
-    return Number.POSITIVE_INFINITY;
-  };
-  for (const file of imports.keys()) if (!lowest.has(file)) visit(file);
-  return largest;
-}
-
-function describeViolation({ rule, from, to, cycle }: IViolation): string {
-  const way = cycle === undefined ? to : cycle.map(({ name }) => name).join(' → ');
-  return `${rule.name}: ${from} → ${way}`;
-}

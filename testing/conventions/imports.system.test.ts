@@ -2,16 +2,17 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { cruiseImports, OWN_PACKAGE } from './import-rules.ts';
+import { EXTENSIONS } from '../../extensions.ts';
+import type { Cruise } from './cruise-imports.ts';
+import { cruiseImports, OWN_PACKAGE } from './cruise-imports.ts';
+import { MUTUAL_FOLDERS } from './import-rules.ts';
 import { REPOSITORY, repositoryFiles } from './repository.ts';
 import { isCode } from './rule.ts';
 
 test('every import of the repository goes in an allowed direction', async () => {
-  const code = repositoryFiles().filter(
-    (path) => isCode(path) && !path.startsWith(OWN_PACKAGE) && !path.endsWith('.test.ts'),
-  );
+  const code = repositoryFiles().filter((path) => isCode(path) && !path.startsWith(OWN_PACKAGE));
   const roots = new Set(code.map((path) => path.split('/')[0] ?? path));
-  const { modules, violations, largestCycle } = await cruiseImports(
+  const { modules, violations, largestCycle, mutualFolders } = await cruiseImports(
     REPOSITORY,
     [...roots].sort(byName),
   );
@@ -19,6 +20,24 @@ test('every import of the repository goes in an allowed direction', async () => 
   expect(violations).toEqual([]);
   // Files that import each other's types have to be read together.
   expect(largestCycle.length, largestCycle.join('\n')).toBeLessThanOrEqual(10);
+  expect(mutualFolders).toEqual(Object.keys(MUTUAL_FOLDERS));
+  expect(mutualFolders.length).toBeLessThanOrEqual(5);
+});
+
+test('the table names every folder of extensions/', () => {
+  const folders = repositoryFiles().flatMap(
+    (path) => /^extensions\/([^/]+)\//.exec(path)?.[1] ?? [],
+  );
+  expect(new Set(folders)).toEqual(new Set(Object.keys(EXTENSIONS)));
+});
+
+test('no extension uses itself, directly or through others', () => {
+  for (const [name, { uses }] of Object.entries(EXTENSIONS)) {
+    const reached = new Set(uses);
+    // Iteration over a set also visits the entries that are added meanwhile.
+    for (const used of reached) for (const next of EXTENSIONS[used]?.uses ?? []) reached.add(next);
+    expect([...reached]).not.toContain(name);
+  }
 });
 
 const planted: string[] = [];
@@ -27,7 +46,7 @@ afterEach(() => {
 });
 
 /** Cruises a small repository of these files. */
-async function violations(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
+async function cruised(files: Readonly<Record<string, string>>): Promise<Cruise> {
   const folder = mkdtempSync(join(tmpdir(), 'wavetank-imports-'));
   planted.push(folder);
   for (const [path, text] of Object.entries(files)) {
@@ -35,7 +54,11 @@ async function violations(files: Readonly<Record<string, string>>): Promise<read
     writeFileSync(join(folder, path), text);
   }
   const roots = new Set(Object.keys(files).map((path) => path.split('/')[0] ?? path));
-  return (await cruiseImports(folder, [...roots])).violations;
+  return cruiseImports(folder, [...roots]);
+}
+
+async function violations(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
+  return (await cruised(files)).violations;
 }
 
 const VALUE = 'export const a = 1;\nexport type A = number;\n';
@@ -75,28 +98,30 @@ test.each([
   ],
   ['a case that sees the cluster', 'cases/a.ts', 'cluster/cluster.ts', 'cases-imports'],
   ['a report that uses the runner', 'reports/a.ts', 'runner/b.ts', 'reports-imports'],
-  ['a target that uses a run', 'runner/servers/a.ts', 'runner/run/b.ts', 'a-layer-imports'],
-  [
-    'a description that loads its servers',
-    'runner/settings/servers-target.ts',
-    'runner/servers/b.ts',
-    'a-layer',
-  ],
   [
     'a setting that loads the simulation',
     'runner/settings/a.ts',
     'runner/simulation/b.ts',
     'a-layer',
   ],
-  ['a fault that uses a world', 'runner/servers/fault/a.ts', 'runner/servers/b.ts', 'a-layer'],
+  [
+    'a fault that uses a run',
+    'extensions/servers/fault/a.ts',
+    'extensions/servers/run/b.ts',
+    'a-layer',
+  ],
+  ['a run that uses an extension', 'runner/run/a.ts', 'extensions/b/b.ts', 'the-core-imports-no'],
+  ['a tool that uses an extension', 'tools/a.ts', 'extensions/b/b.ts', 'the-core-imports-no'],
+  ['a test that uses an extension', 'runner/a.test.ts', 'extensions/b/b.ts', 'the-core-imports-no'],
+  ['a static import in the table', 'extensions.ts', 'extensions/b/b.ts', 'the-table-loads'],
   ['a run that uses a worker', 'runner/run/a.ts', 'runner/worker/b.ts', 'a-layer-imports'],
   ['a runner that uses a command', 'runner/run/a.ts', 'commands/soak/b.ts', 'a-layer-imports'],
-  ['a data model that uses a page', 'reports/model/a.ts', 'reports/b.ts', 'a-layer-imports'],
+  ['a data model that uses a page', 'reports/model/a.ts', 'reports/html/b.ts', 'a-layer-imports'],
   ['a runner that reaches into TiDB', 'runner/a.ts', 'cluster/tidb/b.ts', 'tidb-is-imported'],
   ['a runner that uses the command line', 'runner/a.ts', 'cli.ts', 'nothing-imports-the-command'],
   ['a runner that uses test tools', 'runner/a.ts', 'testing/b.ts', 'only-tests-import-testing'],
 ])('%s is found', async (_, from, to, rule) => {
-  const path = `${'../'.repeat(from.split('/').length - 1)}${to}`;
+  const path = `./${'../'.repeat(from.split('/').length - 1)}${to}`;
   const found = await violations({ [from]: use(path), [to]: VALUE });
   expect(found).toEqual([expect.stringMatching(new RegExp(`^${rule}.*${from} → ${to}$`))]);
 });
@@ -112,20 +137,48 @@ test('types may be imported where values may not, in either syntax', async () =>
   ).toEqual([]);
 });
 
-test('a test may import from anywhere', async () => {
+test('the core may not import even the types of an extension', async () => {
+  const found = await violations({
+    'runner/a.ts': know('../extensions/b/b.ts'),
+    'extensions/b/b.ts': VALUE,
+  });
+  expect(found).toEqual([expect.stringMatching(/^the-core-imports-no-extension/)]);
+});
+
+test('an extension that imports one that it does not declare is found', async () => {
+  const importers = Object.keys(EXTENSIONS).map((name) => [
+    `extensions/${name}/a.ts`,
+    use('../b/b.ts'),
+  ]);
+  const found = await violations({ ...Object.fromEntries(importers), 'extensions/b/b.ts': VALUE });
+  expect(found).toEqual(importers.map(() => expect.stringMatching(/^an-extension-imports-only/)));
+});
+
+test('sibling folders that import each other are found at any depth, unless one takes only types', async () => {
+  const files = (back: string) => ({
+    'checker/x/deep/a.ts': use('../../y/b.ts'),
+    'checker/x/b.ts': VALUE,
+    'checker/y/a.ts': back,
+    'checker/y/b.ts': VALUE,
+  });
+  expect((await cruised(files(use('../x/b.ts')))).mutualFolders).toEqual(['checker/x ↔ checker/y']);
+  expect((await cruised(files(know('../x/b.ts')))).mutualFolders).toEqual([]);
+});
+
+test('a test may import from anywhere in the core', async () => {
   const files = { 'cluster/sim/a.test.ts': use('../../runner/b.ts'), 'runner/b.ts': VALUE };
   expect(await violations(files)).toEqual([]);
 });
 
-test('a Node built-in in the core is found, with and without its prefix', async () => {
+test('a Node built-in in deterministic code is found, with and without its prefix', async () => {
   const found = await violations({
     'checker/a.ts': "import { readFileSync } from 'node:fs';\nexport const b = readFileSync;\n",
     'nemesis/a.ts': "import { join } from 'path';\nexport const b = join;\n",
     'runner/a.ts': "import { join } from 'node:path';\nexport const b = join;\n",
   });
-  expect(found.filter((line) => line.startsWith('the-core-imports-no-node-builtin'))).toHaveLength(
-    2,
-  );
+  expect(
+    found.filter((line) => line.startsWith('deterministic-code-imports-no-node')),
+  ).toHaveLength(2);
 });
 
 test('a cycle is found, unless it is one of types only', async () => {

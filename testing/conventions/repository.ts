@@ -6,7 +6,13 @@ import { fileURLToPath } from 'node:url';
 export const REPOSITORY = fileURLToPath(new URL('../../', import.meta.url));
 
 /** Ignored only at the root; a nested folder may be called `store`. */
-const IGNORED = new Set(['.git', 'dist', 'store', '.bench', 'tools/libraries/apps/generated']);
+const IGNORED = new Set([
+  '.git',
+  'dist',
+  'store',
+  '.bench',
+  'extensions/applications/compatibility/apps/generated',
+]);
 
 /** The sorted paths of all files of the repository, relative to its root and with `/`. */
 export function repositoryFiles(): string[] {

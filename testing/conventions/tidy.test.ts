@@ -1,4 +1,4 @@
-/** Applies the coding conventions to every file. The rules are tested in `conventions/`. */
+/** Applies the coding conventions to every file. `conventions.test.ts` tests the rules. */
 
 import { describe, expect, test } from 'vitest';
 import { scriptTitle } from '../golden/golden-script.ts';
@@ -41,7 +41,9 @@ describe('code', () => {
 });
 
 test('only runner/store/ names a release of Wavetank', () => {
-  const product = files.filter((path) => /^(?!testing|tools).*(?<!\.test)\.tsx?$/.test(path));
+  const product = files.filter((path) =>
+    /^(?!tools|(.*\/)?testing\/|.*\/compatibility\/).*(?<!\.test)\.tsx?$/.test(path),
+  );
   const naming = product.filter((path) => /\s0\.[1-9]\.0\b/.test(repositoryText(path)));
   expect(naming).not.toEqual([]);
   expect(naming.filter((path) => !path.startsWith('runner/store/'))).toEqual([]);
@@ -65,6 +67,8 @@ test('the lock file records no registry URL', () => {
 });
 
 test('no two files export a type of the same name', () => {
-  const own = sources.filter(({ path }) => !/^(examples|tools\/libraries\/apps)\//.test(path));
+  const own = sources.filter(
+    ({ path }) => !/^(examples|extensions\/applications\/compatibility\/apps)\//.test(path),
+  );
   expect(ambiguousTypeNames(own)).toEqual({});
 });

@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { FAULT_POINT_NAMES, FAULT_POINTS } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
-import { simulatedOnly } from '../../extensions/servers/fault/fault-support.ts';
 import { topologyOf } from '../../nemesis/faults/targets.ts';
 import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import { planProblems } from '../../nemesis/plan/plan-problems.ts';
@@ -72,11 +71,6 @@ describe('a fault point in a plan file', () => {
     ['txn.tiny-batch', '{ percent: 5, delayUs: 1s }', 'txn.tiny-batch has no delay'],
   ])('is refused as %s with %s', (target, parameters, message) => {
     expect(() => read(target, parameters)).toThrow(message);
-  });
-
-  test('is refused by real servers', () => {
-    const { faults } = read('txn.commit.delay', '{ percent: 5, delayUs: 20ms }');
-    expect(faults.map(simulatedOnly)).toEqual([expect.stringContaining('only in the simulated')]);
   });
 });
 

@@ -6,7 +6,7 @@ import type { TestProject } from 'vitest/node';
 import { builtFile } from '../../package-root.ts';
 import { REPOSITORY, repositoryFiles, repositoryText } from '../conventions/repository.ts';
 
-const NOT_BUILT = /^(?:testing|docs|examples)\/|\/testdata\/|\.test\.ts$|\.md$/;
+const NOT_BUILT = /^(?:testing|docs|examples)\/|\/(?:testing|testdata)\/|\.test\.ts$|\.md$/;
 /** These tests use nothing in `dist/`, so they start without a build. */
 const CORE_TEST = /^(?:base|rules|cluster|nemesis|checker|cases)[/\\].*(?<!\.system)\.test\.ts$/;
 

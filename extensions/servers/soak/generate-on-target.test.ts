@@ -8,7 +8,7 @@ import { optionsOfSeed } from '../../../runner/soak/generate-run.ts';
 import { GENERATOR_VERSION, type Swarm } from '../../../runner/soak/swarm.ts';
 import { REAL_RUNS, REAL_SEARCHES } from '../../../runner/soak/swarm-run-time.ts';
 import { realTarget } from '../real-target.ts';
-import { possibleOn } from './generate-on-target.ts';
+import { onTarget, possibleOn } from './generate-on-target.ts';
 
 const target = `processes:${fileURLToPath(new URL('../../../examples/galera.yaml', import.meta.url))}`;
 const { nodes: topology, problemWith } = realTarget({ target });
@@ -34,7 +34,9 @@ test('every generated run is supported by the servers', () => {
     product: 'MariaDB',
   };
   const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;
-  const generated = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
+  const generated = Array.from({ length: 100 }, (_, seed) =>
+    optionsOfSeed(String(seed), plan, onTarget),
+  );
   for (const run of generated) {
     expect(run.case).not.toBe('memory');
     expect(run.topology).toMatchObject(topology);
@@ -50,7 +52,7 @@ test('a seed of the case memory runs for minutes, with only the nemeses that wer
     const pins = { target, ...(named && { nemeses: named }) };
     const swarm: Swarm = { pins, nemeses, runTime: REAL_SEARCHES, product: 'TiDB' };
     for (const seed of ['1', '2', '3', '4', '5']) {
-      const run = optionsOfSeed(seed, { case: 'memory', swarm, checkDeterminism: false });
+      const run = optionsOfSeed(seed, { case: 'memory', swarm, checkDeterminism: false }, onTarget);
       expect(run).toMatchObject({ seed, preset: 'hot', nemeses: named ?? [] });
       expect(run.caseOverrides).toEqual({});
       expect(run.runTimeUs).toBeGreaterThanOrEqual(REAL_SEARCHES.fromUs);

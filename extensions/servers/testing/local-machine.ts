@@ -1,11 +1,11 @@
-import { mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import type { RunReport } from '../../../reports/model/run-report.ts';
+import { TestMachine } from '../../../testing/commands/machine.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
-import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 import { optionalProgram } from '../../../testing/programs/system-package.ts';
 
 const COMPONENTS = ['pd', 'tikv', 'tidb'];
@@ -17,25 +17,12 @@ export interface LocalRun {
   report(): Promise<RunReport>;
 }
 
-/** A folder from which `--target=local` runs, with its own temporary folder and PATH. */
-export class LocalMachine {
-  readonly folder = temporaryFolder();
-  private readonly tmp = join(this.folder, 'tmp');
-  private readonly bin = join(this.folder, 'bin');
-
+/** A machine on which `--target=local` finds real or mock servers. */
+export class LocalMachine extends TestMachine {
   constructor(servers: 'real' | 'mock') {
-    for (const path of [this.tmp, this.bin]) mkdirSync(path);
+    super();
     if (servers === 'mock') this.installMocks();
     else for (const name of COMPONENTS) optionalProgram(`${name}-server`, 'put it on the PATH');
-  }
-
-  install(program: string, script: string): void {
-    writeFileSync(join(this.bin, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  }
-
-  get environment(): Readonly<Record<string, string>> {
-    const { PATH } = process.env;
-    return { TMPDIR: this.tmp, PATH: `${this.bin}:${PATH}` };
   }
 
   run(...flags: string[]): LocalRun {

@@ -27,6 +27,7 @@ import { carryOver } from '../../fault/carry-over.ts';
 import { processProblem } from '../../fault/processes/process-problem.ts';
 import { type ClusterFile, readClusterFile } from '../../process/cluster-file.ts';
 import { realTarget, withNodesOf } from '../../real-target.ts';
+import { onTarget } from '../../soak/generate-on-target.ts';
 import { configProblems, RELEASES } from '../../testing/release-configs.ts';
 import { withKnownPanic } from '../settled-options.ts';
 import { localCluster } from './local-cluster.ts';
@@ -367,7 +368,7 @@ test('the first seeds of a soak test transactions under faults, and memory witho
     allowsMix: true,
   };
   const runs = ['1', '2', '4', '6', '7'].map((seed) =>
-    optionsOfSeed(seed, { case: ALL_CASES, swarm, checkDeterminism: false }),
+    optionsOfSeed(seed, { case: ALL_CASES, swarm, checkDeterminism: false }, onTarget),
   );
   expect(runs.map((run) => [run.case, run.nemeses.length])).toEqual([
     ['memory', 0],
@@ -378,7 +379,7 @@ test('the first seeds of a soak test transactions under faults, and memory witho
   ]);
   const clients = [2, 8, 64].map((cores) => {
     const plan = { case: ALL_CASES, swarm: { ...swarm, cores }, checkDeterminism: false };
-    return optionsOfSeed('2', plan).caseOverrides.concurrency;
+    return optionsOfSeed('2', plan, onTarget).caseOverrides.concurrency;
   });
   expect(clients).toEqual([32, 128, 256]);
   expect(runs[3]?.caseOverrides).toMatchObject({ concurrency: 8 });

@@ -1,0 +1,20 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { initialized, step } from '../../../../testing/commands/workflow-steps.ts';
+import { LocalMachine } from '../../testing/local-machine.ts';
+
+test("the reason of a failed start is in the night's issue", async () => {
+  const machine = await initialized('local', new LocalMachine('mock'));
+  machine.install('pd-server', 'echo "no space left on device"; exit 1');
+  expect((await step(machine, 'short runs', { SEEDS: '1', SHORT_FOR: '1m' })).exitCode).toBe(2);
+  await step(machine, 'summarise the night');
+  const OVERVIEW = readFileSync(join(machine.folder, 'outputs'), 'utf8');
+  const { stdout } = await step(machine, 'report the night in an issue', {
+    RESULT: 'failure',
+    OVERVIEW,
+  });
+  expect(stdout).toMatch(
+    /^issue create .*no space left on device.*logs are in store\/\S*failed-start-/s,
+  );
+});
