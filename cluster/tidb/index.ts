@@ -16,7 +16,7 @@
  * 3. `SqlSession.executeTracked`: parsing and planning cost CPU time on the node, and memory
  *    tracking starts (`memory/`).
  * 4. `SqlSession.runPlannable` for statements with a plan; `runUnplanned` (`statement/`) otherwise.
- * 5. `TidbNode.plan` (`node.ts`) → `planStatement` (`sql/planner/`): builds the operator tree,
+ * 5. `TidbNode.plan` (`node.ts`) → `planStatement` (`planner/`): builds the operator tree,
  *    which is cached with the syntax tree.
  * 6. `SessionTransaction.run` (`session/session-transaction.ts`): uses the open transaction, or
  *    autocommits.
@@ -43,7 +43,7 @@
  * | folder | contents |
  * |---|---|
  * | `session/`, `settings/` | connections and their transactions; variables and configuration |
- * | `sql/` | parser, syntax tree, planner |
+ * | `sql/`, `planner/` | parser, syntax tree and digests; the operator tree of a statement |
  * | `executor/` | operators and expressions; start at `executor/plan.ts` |
  * | `statement/`, `ddl/`, `show/` | statement execution, including statements without a plan |
  * | `schema/`, `information-schema/` | the catalog and the system tables |

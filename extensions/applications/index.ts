@@ -6,7 +6,7 @@
  *
  * ```
  *   explore/     seeds, shrink, confirm, report
- *   workload/    clients, instances and checks        command/, migration/   `start`, `migrate`
+ *   workload/    clients, instances and checks        command/   the command line of `start`
  *   runtime/     simulated processes and their kernel ─▶ sql/ (faults) ─▶ the simulated cluster
  *      │    └──  inline/   the definition's own functions, which run in the test's process
  *   link/        calls and values between the two processes

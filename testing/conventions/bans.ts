@@ -63,7 +63,8 @@ export function isCore(path: string): boolean {
 
 /** The platform's clocks, timers, randomness, locale and inexact mathematics. */
 export const platformBan: Convention = {
-  title: 'the core uses no clock, timer, randomness, locale or inexact function of the platform',
+  title:
+    'deterministic code uses no clock, timer, randomness, locale or inexact function of the platform',
   applies: isCore,
   check(source) {
     const own = declaredNames(source);

@@ -50,7 +50,9 @@ test('only runner/store/ names a release of Wavetank', () => {
 });
 
 describe('documents', () => {
-  test.each(['ARCHITECTURE.md', 'README.md'])('every path named in %s exists', (path) => {
+  const maps = files.filter((path) => /^\w+\/README\.md$/.test(path));
+
+  test.each(['ARCHITECTURE.md', 'README.md', ...maps])('every path named in %s exists', (path) => {
     const document = readSource(path, repositoryText(path));
     expect(missingPaths(document, files)).toEqual([]);
   });
