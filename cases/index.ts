@@ -8,6 +8,10 @@
  *
  * Each file and folder here is a case, except `shared/`: the client and the parts that cases have
  * in common. To add a case, add a file here and a line in {@link CASES}.
+ *
+ * In `shared/`, `client/` connects and paces the clients, and `statements/` sends and records their
+ * statements. `styles/` varies transactions, `reads/` adds reads to them, and `schema-changes/`
+ * alters a table beside them. `pressure/` executes a statement under memory pressure.
  */
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';

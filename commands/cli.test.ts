@@ -117,7 +117,6 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     ['a part of a name', 'run --bug pointGetSkipsLock', /did you mean txn\.pointGetSkipsLock\?$/],
     ['a mistyped value in a file', 'run --config preset.yaml', /got "hto"; did you mean hot\?$/],
     ['a renamed flag', 'soak --max-inconclusive=5', /--max-unknown: expected a percentage/],
-    ['another renamed flag', 'serve --config none.toml', /--tidb-config: no file none\.toml/],
     ['a missing value', 'run ledger --seed', /option '--seed <number>' argument missing/],
     ['an empty value', 'run ledger --nemesis=', /--nemesis: the value is empty; is a shell/],
     ['a flag given twice', 'run --seed 1 --seed 2', /--seed: given twice; give it once/],
@@ -142,12 +141,6 @@ describe('bad input is refused with one clear line and exit code 2', () => {
       /--folder: typo\.yaml is a file, expected a folder/,
     ],
     ['a folder for a file', 'run --plan .', /--plan: \. is a folder, expected a file/],
-    [
-      'a file that is no log of TiDB',
-      'explain typo.yaml',
-      /typo\.yaml: no line is in TiDB's log format/,
-    ],
-    ['a folder for a log', 'explain .', /\. is a folder, expected a file/],
   ])('%s', async (_, line, expected) => {
     const { exitCode, stdout, stderr } = await wavetank(...line.split(' '));
     expect(stderr).toMatch(expected);

@@ -1,4 +1,4 @@
-/** What an extension can add to the core: commands, and the parts of core commands that it lacks. */
+/** What an extension can add to the core: whole commands, and parts of the core's commands. */
 
 import type { Command } from 'commander';
 import type { Topology } from '../nemesis/faults/targets.ts';

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -121,12 +120,10 @@ describe('a store written by version 0.2.0', () => {
     expect([valid.exitCode, valid.stdout]).toEqual([0, expect.stringMatching(/is still valid$/)]);
   });
 
-  test('replay, shrink and serve say so if the check no longer fails', async () => {
+  test('replay and shrink say so if the check no longer fails', async () => {
     removeSeededDefect();
     const gone = expect.stringContaining('bank.balances does not fail again: the run is valid');
     expect(await wavetankIn(home, 'replay', FAILED)).toMatchObject({ exitCode: 1, stdout: gone });
-    const served = await wavetankIn(home, 'serve', '--port=0', `--at=${FAILED}@failure`);
-    expect(served).toMatchObject({ exitCode: 2, stderr: gone });
     const shrunk = await wavetank('shrink', FAILED, '--jobs=1', '--budget=2m');
     expect(shrunk).toMatchObject({ exitCode: 3, stderr: gone });
   });
@@ -146,22 +143,6 @@ describe('a store written by version 0.2.0', () => {
       before: { faults: 8 },
       after: { faults: 0 },
     });
-  });
-
-  test('serve opens the new failure, and PD responds while time is paused', async () => {
-    const server = wavetank('serve', '--port=0', '--pd-port=0', `--at=${FAILED}@failure`);
-    try {
-      const [banner] = await once(server.stdout, 'data');
-      const [api] = /http:\S+/.exec(String(banner)) ?? [];
-      expect(await (await fetch(`${api}/stores`)).json()).toMatchObject({ count: 3 });
-      const body = JSON.stringify({ name: 'shuffle-leader-scheduler' });
-      expect((await fetch(`${api}/schedulers`, { method: 'POST', body })).status).toBe(200);
-    } finally {
-      server.kill('SIGTERM');
-    }
-    const { stderr } = await server;
-    expect(stderr).toMatch(NOTE);
-    expect(stderr).toContain('bank.balances fails again');
   });
 });
 

@@ -1,4 +1,4 @@
-/** The nemeses that inject one kind of fault. Their order decides what each seed of a soak draws. */
+/** The nemeses that inject one kind of fault. Their order decides what a soak's seeds draw. */
 
 import { CLOCK_SKEWS } from './clock-skew.ts';
 import { DISK_FAULTS } from './disk.ts';

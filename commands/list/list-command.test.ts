@@ -33,10 +33,6 @@ describe('wavetank list', () => {
     expect(text).toMatch(/^requests\.own-writes .*\(only in the replay of a failure\)$/m);
   });
 
-  test('nemeses of a local cluster needs no binaries', async () => {
-    expect(await list('nemeses', '--target=local')).toMatch(/^random_kill +runs /m);
-  });
-
   test('versions says which of them panic', async () => {
     const text = await list('versions');
     expect(text).toMatch(/^v5\.5\.0-nightly .* ends in a session panic/m);

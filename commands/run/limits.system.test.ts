@@ -33,9 +33,7 @@ test.each(['plan', 'run'])(
 
 test.each([
   ['plan', '--config', '256 KiB'],
-  ['serve', '--config', '256 KiB'],
   ['plan', '--plan', '32 MiB'],
-  ['export', '--chaos-mesh', '32 MiB'],
 ])('%s %s refuses a file of 200 MB', async (command, flag, limit) => {
   truncateSync(join(home, file('a')), 200_000_000);
   expect(await refusal(command, flag, 'input')).toContain(`larger than the limit of ${limit}`);

@@ -29,7 +29,7 @@ const machines: ChildProcess[] = [];
 beforeAll(async () => {
   // Inside the package, where the program finds its version.
   folder = mkdtempSync(join(ROOT, 'node_modules', '.queue-'));
-  const worker = join(ROOT, 'testing', 'queue-worker.ts');
+  const worker = join(import.meta.dirname, 'testing', 'queue-worker.ts');
   await bundle({ 'queue-worker': worker }, join(folder, 'bundle'));
   const [port = 0] = await freePorts(1);
   redis = new RedisServer(folder, port);

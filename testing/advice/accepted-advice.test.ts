@@ -19,10 +19,8 @@ test.each([
   ['npx wavetank soak --seeds=1..many', /--seeds: expected/],
   ['npx wavetank soak --for 10', /--for: expected/],
   ['npx wavetank replay /my runs/1', /too many arguments/],
-  ['npx wavetank quota', /missing required argument/],
+  ['npx wavetank check', /missing required argument/],
   ['see: npx wavetank list things.', /unknown list/],
-  ['npx wavetank quota <file> --target=mysql://… --upto=1MB', /unknown option/],
-  ['so add --up-to=8,8MiB to try more', /--up-to: expected/],
   ['(--tikv-replicas=65)', /from 1 to 64/],
   [JSON.stringify({ commands: ['npx wavetank shrink \'a "b"\' --jobs'] }), /argument missing/],
 ])('%s is refused', (text, reason) => {
@@ -52,8 +50,10 @@ test('an error may quote the wrong flag that it was given', () => {
 
 test('a command in the process of a test fails if it prints refused advice', async () => {
   const folder = temporaryFolder();
-  writeFileSync(join(folder, 'a.log'), 'out of memory, try npx wavetank run --faster\n');
-  await expect(wavetankIn(folder, 'explain', 'a.log')).rejects.toThrow("unknown option '--faster'");
+  writeFileSync(join(folder, 'a.yaml'), 'seed: try npx wavetank run --faster now\n');
+  await expect(wavetankIn(folder, 'plan', '--config=a.yaml')).rejects.toThrow(
+    "unknown option '--faster'",
+  );
 });
 
 test('the output of a process is recorded for the check after each test', async () => {
@@ -65,8 +65,12 @@ test('the output of a process is recorded for the check after each test', async 
 });
 
 test('advice that no test prints is accepted too, and only help spells out a command', () => {
-  const product = /^(?:cases|checker|commands|nemesis|reports|rules|runner)\/.*(?<!\.test)\.tsx?$/;
+  const product =
+    /^(?:cases|checker|commands|extensions|nemesis|reports|rules|runner)\/.*(?<!\.test)\.tsx?$/;
+  // Mocks print nothing to users, and an application's advice is for its own test runner.
+  const exempt = /\/(?:testing|applications)\//;
   const problems = repositoryFiles()
+    .filter((path) => !exempt.test(path))
     .filter((path) => product.test(path) && /wavetank |--[a-z-]+=/.test(repositoryText(path)))
     .flatMap((path) =>
       nodes(readSource(path, repositoryText(path))).flatMap((node) => {

@@ -4,7 +4,7 @@ import { buildProgram } from '../../commands/program.ts';
 
 export const ALL_OPTIONS = await loadOptions(EXTENSION_COMMANDS);
 
-/** The parser with the flags of every extension, which the program loads only when it needs them. */
+/** The parser with the flags of every extension, which the program loads only on demand. */
 export function wholeProgram(act: Parameters<typeof buildProgram>[0], isFullHelp = false): Command {
   return buildProgram(act, isFullHelp, ALL_OPTIONS);
 }

@@ -161,7 +161,7 @@ const SERVER_LAYERS: readonly string[] = [
   'start/',
   'observe/',
   'audit/',
-  '[^/]+\\.ts$',
+  '(?:real-target|open-world|nemesis-support)\\.ts$',
   'findings/',
   'run/',
   '(?:soak|preflight|export|bench)/',

@@ -154,7 +154,7 @@ test('an extension that imports one that it does not declare is found', async ()
   expect(found).toEqual(importers.map(() => expect.stringMatching(/^an-extension-imports-only/)));
 });
 
-test('sibling folders that import each other are found at any depth, unless one takes only types', async () => {
+test('mutual imports of sibling folders are found at any depth, except of types', async () => {
   const files = (back: string) => ({
     'checker/x/deep/a.ts': use('../../y/b.ts'),
     'checker/x/b.ts': VALUE,

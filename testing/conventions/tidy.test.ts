@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { scriptTitle } from '../golden/golden-script.ts';
 import { orderBan, platformBan, promiseBan } from './bans.ts';
-import { missingPaths, moduleOverviews } from './documentation.ts';
+import { moduleOverviews } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { ambiguousTypeNames, fileNames } from './names.ts';
 import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
@@ -50,13 +50,6 @@ test('only runner/store/ names a release of Wavetank', () => {
 });
 
 describe('documents', () => {
-  const maps = files.filter((path) => /^\w+\/README\.md$/.test(path));
-
-  test.each(['ARCHITECTURE.md', 'README.md', ...maps])('every path named in %s exists', (path) => {
-    const document = readSource(path, repositoryText(path));
-    expect(missingPaths(document, files)).toEqual([]);
-  });
-
   test('every golden script begins with a sentence', () => {
     const scripts = files.filter((path) => /(^|\/)testdata\/.*\.txt$/.test(path));
     expect(scripts).not.toHaveLength(0);

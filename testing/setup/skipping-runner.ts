@@ -9,7 +9,7 @@ declare module 'vitest' {
 
 /**
  * The only way in which a test is skipped: it, or a `beforeAll` hook of its suite, threw
- * `MissingProgram` (see `servers/system-package.ts`).
+ * `MissingProgram` (see `programs/system-package.ts`).
  */
 export default class SkippingRunner extends TestRunner {
   override onAfterRunTask(test: RunnerTask): void {

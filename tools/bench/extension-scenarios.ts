@@ -3,7 +3,7 @@ import type { Figures } from './figures.ts';
 
 const BUNDLE = new URL('.', import.meta.url);
 
-/** The scenarios that extensions declare in their `build.ts`, which are bundled beside this file. */
+/** The scenarios that extensions declare in their `build.ts`, which are bundled beside this one. */
 export function extensionScenarios(): Record<string, () => Promise<Figures>> {
   const names = readdirSync(BUNDLE).flatMap((file) => /^scenario-(.+)\.js$/.exec(file)?.[1] ?? []);
   const measure = async (name: string): Promise<Figures> =>

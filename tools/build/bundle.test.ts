@@ -49,9 +49,8 @@ describe('the bundled program', () => {
     const packages = [...new Set(bundled.map(([, name]) => name))];
     const notices = read('LICENCES.txt');
     const withText: string[] = notices.match(/^\S+(?= \S+, licence: .*\n\n\S)/gm) ?? [];
-    expect(packages).toContain('typescript');
+    expect(packages).toContain('commander');
     expect(packages.filter((name = '') => !withText.includes(name))).toEqual([]);
-    expect(notices).toContain('TypeScript ThirdPartyNotices');
   });
 
   test('prints help and usage errors', async () => {

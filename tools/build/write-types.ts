@@ -11,7 +11,7 @@ const LIBRARY = 'library/index.ts';
 const FLAG_FILE = 'library/run-flags.ts';
 const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
 
-/** Sources that have moved since their declarations were released, with the paths that those keep. */
+/** Sources that have moved since their declarations were released, with their released paths. */
 const PUBLISHED_PATHS = {
   'cases/shared/responses.ts': 'cases/shared/client/responses.ts',
   'checker/user-defined/rule.ts': 'checker/rule.ts',

@@ -9,7 +9,7 @@
  * - `client-error.ts`: what a client sees instead of TiDB's errors.
  *
  * Its SQL is beside TiDB's: `schema/mysql-elements.ts` (CHECK, FULLTEXT), `schema/views.ts`,
- * `sql/planner/row-alias.ts`, and the refusals in `sql/not-simulated-mysql.ts`.
+ * `planner/row-alias.ts`, and the refusals in `sql/not-simulated-mysql.ts`.
  *
  * A statement takes a row's lock in the table first, and an exclusive one then also in the store.
  * Of gap locks there is only the shared lock on a unique key that a lookup finds absent. Source:

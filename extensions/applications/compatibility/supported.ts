@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { packageRoot } from '../../../package-root.ts';
 
 /** A package of its own, so that the default installation has none of the libraries. */
-export const APPS = join(packageRoot(), 'tools', 'libraries', 'apps');
+export const APPS = join(packageRoot(), 'extensions', 'applications', 'compatibility', 'apps');
 
 /** The file of each supported library's bank, by the library's name. */
 export function supportedLibraries(): Map<string, string> {

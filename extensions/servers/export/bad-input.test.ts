@@ -1,0 +1,16 @@
+import { truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { wavetankIn } from '../../../testing/commands/command-line.ts';
+import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
+
+test('export --chaos-mesh refuses a file of 200 MB', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'input'), 'a');
+  truncateSync(join(folder, 'input'), 200_000_000);
+  const { exitCode, stderr } = await wavetankIn(folder, 'export', '--chaos-mesh', 'input');
+  expect([exitCode, stderr]).toEqual([
+    2,
+    expect.stringContaining('larger than the limit of 32 MiB'),
+  ]);
+});
