@@ -10,7 +10,7 @@ character_set_results                        | both              | charset or em
 collation_connection                         | both              | collation                  | utf8mb4_bin | settings/statement-settings.ts
 cte_max_recursion_depth                      | both              | int 0..4294967295          | 1000 | executor/cte/cte.ts
 error_count                                  | session read-only | text                       | 0 | session/state-variables.ts
-foreign_key_checks (8.5)                     | both              | bool                       | ON | sql/planner/dml.ts
+foreign_key_checks (8.5)                     | both              | bool                       | ON | planner/dml.ts
 group_concat_max_len                         | both              | uint 4..18446744073709551615 | 1024 | executor/aggregate/states/group-concat.ts
 identity (5.5)                               | session           | text                       | 0 | session/state-variables.ts
 identity (6.5)                               | session           | int 0..9223372036854775807 or empty | 0 | session/state-variables.ts
@@ -27,7 +27,7 @@ tidb_analyze_column_options (8.5)            | global            | text         
 tidb_backoff_weight (5.5)                    | both               | uint 1..2147483647         | 2 | settings/statement-settings.ts
 tidb_backoff_weight (6.5-8.5)                | both               | uint 0..2147483647         | 2 | settings/statement-settings.ts
 tidb_constraint_check_in_place_pessimistic (6.5-8.5) | session            | bool                       | ON | settings/statement-settings.ts
-tidb_cost_model_version (6.5-8.5)            | both              | int 1..2                   | 2 | sql/planner/scope.ts
+tidb_cost_model_version (6.5-8.5)            | both              | int 1..2                   | 2 | planner/scope.ts
 tidb_distsql_scan_concurrency                | both              | uint 1..256                | 15 | settings/statement-settings.ts
 tidb_enable_1pc                              | both              | bool                       | ON | settings/statement-settings.ts
 tidb_enable_async_commit                     | both              | bool                       | ON | settings/statement-settings.ts
@@ -67,7 +67,7 @@ tidb_slow_log_threshold (5.5)                | session            | int -1..9223
 tidb_slow_log_threshold (6.5-8.5)            | instance           | int -1..9223372036854775807 | 300 | settings/statement-settings.ts
 tidb_txn_entry_size_limit (8.5)              | both              | uint 0..125829120          | 0 | settings/statement-settings.ts
 tidb_txn_mode                                | both              | enum pessimistic,optimistic or empty | pessimistic | settings/statement-settings.ts
-tidb_window_concurrency                      | both              | int 1..256 or -1 instead tidb_executor_concurrency | -1 | sql/planner/window/window.ts
+tidb_window_concurrency                      | both              | int 1..256 or -1 instead tidb_executor_concurrency | -1 | planner/window/window.ts
 time_zone                                    | both              | time-zone                  | SYSTEM | settings/statement-settings.ts
 timestamp                                    | session           | float 0..2147483647        | 0 | settings/statement-settings.ts
 transaction_isolation                        | both              | isolation                  | REPEATABLE-READ | settings/set-statement.ts
