@@ -4,7 +4,7 @@ import { optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { expectedIn } from '../../reports/wording/expected.ts';
-import { followAdvice } from '../../testing/accepted-entries.ts';
+import { followAdvice } from '../../testing/advice/accepted-entries.ts';
 import { QUICK_DEFECTS } from '../../testing/defects/defect-evidence.ts';
 import { EXIT } from '../store/exit-code.ts';
 

@@ -1,13 +1,13 @@
 /** Follows the advice of failed runs as a user does: by appending it to the file of `init`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../package-root.ts';
-import type { RunReport } from '../reports/model/run-report.ts';
-import { renderText } from '../reports/text/text.ts';
-import { DEFAULT_CONFIG } from '../runner/request/config-file.ts';
-import { parseConfig } from '../runner/settings/config.ts';
-import type { RunOptions } from '../runner/settings/options.ts';
-import { reportInMemory } from './runs/failure-in-memory.ts';
+import { packageRoot } from '../../package-root.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
+import { renderText } from '../../reports/text/text.ts';
+import { DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
+import { parseConfig } from '../../runner/settings/config.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
+import { reportInMemory } from '../runs/failure-in-memory.ts';
 
 /** The lines that an output tells its reader to append; empty if it offers none. */
 export function adviceIn(output: string): string {
