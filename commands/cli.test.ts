@@ -165,7 +165,7 @@ describe('without a run', () => {
   test('the version is that of the package, the changelog and saved runs', async () => {
     const { exitCode, stdout } = await wavetank('--version');
     const files = ['package.json', 'package-lock.json'].map(repositoryText);
-    const [, released] = /^## (\d\S+)/m.exec(repositoryText('CHANGELOG.md')) ?? [];
+    const [, released] = /^## (\d\S+) – \d/m.exec(repositoryText('CHANGELOG.md')) ?? [];
     const others = [
       ...files.map((text) => JSON.parse(text).version),
       released,
