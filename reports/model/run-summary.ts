@@ -128,7 +128,7 @@ export interface Headline {
   readonly evidence?: Evidence;
   /** The check's own violation, if the sentence states a cause that was traced from it. */
   readonly symptom?: string;
-  /** When that cause happened, in µs from the start of the run. */
+  /** When that cause or a suspect happened, in µs from the start of the run. */
   readonly stepAtUs?: number;
   /** A faulty step without a proven link to the violation; the evidence is then of that step. */
   readonly suspect?: string;

@@ -98,6 +98,7 @@ export function earlierStepOf({
   headline,
   firstViolation,
 }: Pick<RunReport, 'headline' | 'firstViolation'>): number | undefined {
+  if (headline?.suspect !== undefined) return undefined;
   const { stepAtUs = Number.POSITIVE_INFINITY } = headline ?? {};
   return firstViolation && stepAtUs < firstViolation.atUs ? stepAtUs : undefined;
 }

@@ -173,8 +173,9 @@ export async function retrace(
   const headline = { stepAtUs: ofCause.atUs, ...(traced?.headline ?? ofCause.headline) };
   if (isLinked(failure.headline.evidence, headline.evidence, failure))
     return { ...traced, headline: { ...headline, symptom: failure.headline.sentence } };
+  const { sentence: suspect, stepAtUs } = headline;
   const evidence = { ...ofCause.headline.evidence, ...headline.evidence, kind: 'suspect' } as const;
-  return { ...traced, headline: { ...failure.headline, evidence, suspect: headline.sentence } };
+  return { ...traced, headline: { ...failure.headline, evidence, suspect, stepAtUs } };
 }
 
 /** The first violation of the replay that precedes the failure, and says more about it. */

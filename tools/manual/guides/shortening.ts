@@ -30,7 +30,8 @@ const LONG_WORK: Replacements = [
   [/--ledger-age \S+ --run-time (\d+m)/, '--ledger-age $1 --run-time 2s'],
   // The two runs have been shortened, so only the first line of their comparison is the same.
   [/wavetank report(?= \$\()/, '$& --no-open'],
-  [/--seeds 1\.\.100\b/, '--seeds 1..1'],
+  // Like the hundred seeds, this one meets the known panic, which the first line then states.
+  [/--seeds 1\.\.100\b/, '--seeds 7'],
   // The first time, the failure is not shrunk. The second time, one seed passes.
   [
     /npx vitest run/,
@@ -85,7 +86,7 @@ const MASKS: Replacements = [
 /** The part of an output that must be the same in the guide and in any run of its command. */
 export function comparable(output: string, comparison: OutputComparison): string {
   if (comparison !== 'verdict') return MASKS.reduce((text, mask) => text.replace(...mask), output);
-  // The rest of the first line names the versions, which depend on the seeds.
-  const [verdict] = output.split(/\n| on /);
+  // The rest of the first line names the versions and figures, which depend on the seeds.
+  const [verdict] = output.split(/\n| on |; cannot tell/);
   return [verdict, ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
 }
