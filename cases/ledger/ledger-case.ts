@@ -51,7 +51,7 @@ export class LedgerCase implements Case {
     this.settings = ledgerSettings(options);
     const clients = new LedgerClients(options, this.readTable);
     const slices = new TableSlices(accounts);
-    this.ledger = { options, clients, slices, load, aged, lastPassUs: 0 };
+    this.ledger = { options, clients, slices, load, aged, lastVerificationUs: 0 };
   }
 
   get livenessBoundUs(): number {

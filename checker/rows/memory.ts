@@ -7,7 +7,7 @@ import {
   describeOutcomes,
   provokedBreaches,
 } from '../quota/breach-counts.ts';
-import { type ResultRow, type RowStanding, type RunCheck, verdictRow } from './run-check.ts';
+import { type ResultRow, type RowVerdicts, type RunCheck, verdictRow } from './run-check.ts';
 
 export type MemoryCounters = {
   /** Statements that exceeded a memory limit, by outcome. */
@@ -40,18 +40,18 @@ export const MEMORY: RunCheck<MemoryCounters> = {
       };
     },
   }),
-  describe(counters, standing) {
+  describe(counters, verdicts) {
     const { breaches, verification } = counters;
     const gaps = verification?.total === 0 ? ['a verification that outgrows its quota'] : [];
     const all = breaches.total === 0 ? 'no quota breach' : counted(breaches.total, 'quota breach');
-    const panics = `${count(breaches.panicked)} ${standing.expectedPanics}`;
+    const panics = `${count(breaches.panicked)} ${verdicts.expectedPanics}`;
     const outcome = breaches.panicked === 0 ? `no session panic in ${all}` : `${all}; ${panics}`;
     // Without a breach there is no success to claim, and an expected panic is still a panic.
-    if (breaches.total === 0) return { row: withoutTick(verdictRow(standing, all, all)), gaps };
-    const stated = verdictRow(standing, outcome, all);
+    if (breaches.total === 0) return { row: withoutTick(verdictRow(verdicts, all, all)), gaps };
+    const stated = verdictRow(verdicts, outcome, all);
     const row = breaches.panicked === 0 ? stated : withoutTick(stated);
     const lines = [...row.lines, ...describeGrowth(counters)];
-    return { row: { ...row, lines, details: detailsOf(counters, standing) }, gaps };
+    return { row: { ...row, lines, details: detailsOf(counters, verdicts) }, gaps };
   },
   figures: ({ breaches }) => [
     shareOf(breaches, 'spilled', 'spilled'),
@@ -96,10 +96,10 @@ function times(n: number): string {
   return n === 1 ? 'once' : `${count(n)} times`;
 }
 
-function detailsOf({ breaches, verification }: MemoryCounters, standing: RowStanding): string[] {
-  const isViolated = standing.violation !== undefined && !standing.violation.isExpected;
+function detailsOf({ breaches, verification }: MemoryCounters, verdicts: RowVerdicts): string[] {
+  const isViolated = verdicts.violation !== undefined && !verdicts.violation.isExpected;
   const outcomes = (some: BreachCounts): string =>
-    describeOutcomes(some, isViolated ? undefined : standing.expectedPanics);
+    describeOutcomes(some, isViolated ? undefined : verdicts.expectedPanics);
   const during = `${count(breaches.duringFaults)} of the breaches overlapped a fault`;
   if (verification === undefined) return [outcomes(breaches), during];
   const provoked = provokedBreaches(breaches, verification);

@@ -25,10 +25,10 @@ export const MONEY: RunCheck<MoneyCounters> = {
         otherOperations: operations.ok - ledger.transfers,
       },
   }),
-  describe({ transfers, unknownCommits = 0, verifications }, standing) {
+  describe({ transfers, unknownCommits = 0, verifications }, verdicts) {
     const figures = counted(transfers, 'transfer');
     // Without a total, nothing shows that the money is there.
-    const decided = verifications === 0 ? { ...standing, undecided: standing.runs } : standing;
+    const decided = verifications === 0 ? { ...verdicts, undecided: verdicts.runs } : verdicts;
     const details = [
       `${counted(verifications, 'verification')} summed all balances`,
       ...(unknownCommits > 0

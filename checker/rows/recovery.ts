@@ -26,7 +26,7 @@ export const RECOVERY: RunCheck<RecoveryCounts> = {
       };
     },
   }),
-  describe({ recovered, collapsed, notChecked }, standing): Described {
+  describe({ recovered, collapsed, notChecked }, verdicts): Described {
     const decided = recovered + collapsed;
     if (decided === 0) return { gaps: ['throughput after the faults'] };
     const figures = `the load recovered in ${count(recovered)} of ${counted(decided, 'comparison')}`;
@@ -34,7 +34,7 @@ export const RECOVERY: RunCheck<RecoveryCounts> = {
       `the load was compared ${counted(decided + notChecked, 'time')} with that before the faults`,
       ...(notChecked > 0 ? [`${count(notChecked)} of these could not decide`] : []),
     ];
-    const row = verdictRow(standing, 'throughput returned after the faults', figures);
+    const row = verdictRow(verdicts, 'throughput returned after the faults', figures);
     return {
       row: { ...row, details },
       gaps: notChecked > 0 ? ['throughput after some of the faults'] : [],

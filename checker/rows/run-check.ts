@@ -34,7 +34,7 @@ export interface RunCheck<Counted extends Counters = Counters> {
   /** Called once for each run. */
   start(): StartedCheck<Counted>;
   /** Gets the counters of one run, or their sums over a soak. */
-  describe(counters: Counted, standing: RowStanding): Described;
+  describe(counters: Counted, verdicts: RowVerdicts): Described;
   /** What to compare between two results, from the counters of one run. Default: each counter. */
   figures?(counters: Counted): Figure[];
 }
@@ -90,7 +90,7 @@ export interface PerformanceSamples {
 }
 
 /** The verdicts of the checks that a row covers. */
-export interface RowStanding {
+export interface RowVerdicts {
   /** The worst violation. In a soak it has its seed. */
   readonly violation: RowViolation | undefined;
   /** Number of runs that have these counters. */
@@ -123,7 +123,7 @@ export interface ResultRow {
  * it says what went wrong, and then gives the figures.
  */
 export function verdictRow(
-  { violation, runs, undecided }: RowStanding,
+  { violation, runs, undecided }: RowVerdicts,
   success: string,
   figures: string,
 ): Pick<ResultRow, 'verdict' | 'lines'> {

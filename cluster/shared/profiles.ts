@@ -175,7 +175,7 @@ const OPERATORS = {
    * Parallel aggregations (`tidb_enable_parallel_hashagg_spill`) and sorts can spill to disk (from
    * v8.0).
    */
-  flaggedSpill: [false, false, true],
+  hasParallelSpill: [false, false, true],
   /** Factor applied to the tracked size of Go map buckets. */
   mapSlack: [1, 1.5, 1.5],
   /** A partial worker keeps a map for each final worker, not one for all (from v7.2). */

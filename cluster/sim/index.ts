@@ -1,9 +1,10 @@
 /**
  * # The simulated world
  *
- * Time, network, disks and processes; nothing here knows about databases. Time is virtual: integer
- * microseconds from 0, advanced by one event queue ordered by (time, sequence). Idle time is free:
- * an hour without events costs one comparison.
+ * This folder simulates time, the network, disks and processes, and knows nothing about databases.
+ * Time is virtual: it is an integer number of microseconds from 0, and it jumps from one event to
+ * the next. One queue holds all events, ordered by their time and then by the order in which they
+ * were scheduled. So idle time is free: an hour without events costs one comparison.
  *
  * ```
  *   Scheduler ── fires ──▶ Network  (a call, a reply, a message arrives)
@@ -14,25 +15,31 @@
  * ```
  *
  * **Two kinds of code.** Protocol logic is synchronous: a message comes in, state changes, messages
- * go out. Code that must wait (a SQL session, two-phase commit) is a generator: `yield*` means "may
- * wait", and a `Task` drives it. There are no promises in here.
+ * go out. Code that must wait, such as a SQL session or two-phase commit, is a JavaScript
+ * generator. Each `yield*` marks a call that may wait, and a `Task` resumes the generator when the
+ * wait is over. Neither kind of code uses promises.
  *
- * **A kill drops the stack frames.** A `Process` is one incarnation of a node. `World.kill` marks
- * it dead. Its queued tasks and timers are ignored, no `finally` block runs, and its peers see
- * their connections reset. The data that the node's `Disk` had synced survives.
+ * **A kill runs no cleanup code.** A `Process` is one incarnation of a node, from a start to the
+ * next kill. `World.kill` marks the process as dead. The simulator then ignores its queued tasks
+ * and timers, so no `finally` block runs, and other nodes see their connections to it reset. The
+ * data that the node had synced to its `Disk` survives.
  *
  * **Determinism contract.** Every random number comes from an `Rng` stream keyed by seed and label.
- * Ties in time are broken by the order of scheduling. No platform clock, timer, promise or random
- * source is reachable. The same seed gives the same sequence of events, and so the same trace hash,
- * in every process.
+ * Events at the same time fire in the order in which they were scheduled. The code cannot reach a
+ * clock, timer, promise or random source of the platform. So the same seed gives the same sequence
+ * of events in every operating system process, and with it the same *trace hash*, which is the hash
+ * of all events.
  *
- * **Faults.** `Faulty` is anything that a fault can be imposed on: a directed link
- * (`link-fault.ts`), a wall clock, a disk. A fault has a label and its own random stream, counts
- * its hits, and leaves nothing behind when it is lifted. Processes can be killed or paused; a
- * paused process loses no events, but receives them late and all at once. `World.kill` ends the
- * process; `Disk.processDied` or `Disk.lostPower` decides what happens to unsynced writes.
+ * **Faults.** A fault can be injected into anything that implements `Faulty`: one direction of a
+ * network link (`link-fault.ts`), a wall clock, or a disk. Each fault has a label and its own
+ * random stream, counts how often it has taken effect, and leaves no state behind when it is
+ * healed. A process can also be killed or paused. A paused process loses no events, but receives
+ * them all at once when it resumes. `World.kill` only ends the process. `Disk.processDied` or
+ * `Disk.lostPower` then decides what happens to its unsynced writes.
  *
- * `Points` are faults inside the code, and count the rare paths that a run has taken.
+ * `Points` holds the *fault points*, which are like TiDB's failpoints: named places where the code
+ * can be made to behave in a legal but rare way. `Points` also counts the rare code paths that a
+ * run has taken.
  *
  * ```
  *   a packet on a link with faults
@@ -43,11 +50,13 @@
  *     duplicated, reordered ── one-way messages only: a call gets one response
  * ```
  *
- * A message takes its link's minimum latency plus an exponential tail. A write is durable when a
- * sync that began after it has finished, and a kill keeps a random prefix of the unsynced writes.
- * Wall clocks can be skewed, monotonic clocks cannot.
+ * The latency of a message is the minimum latency of its link plus an exponentially distributed
+ * delay. A disk write is durable once a sync that began after the write has finished. If only the
+ * process dies, its unsynced writes survive too. After a power loss, only a random prefix of them
+ * survives. A fault can skew a node's wall clock, but not its monotonic clock.
  *
- * Not modelled: bandwidth and memory. Calls on one connection may overtake each other.
+ * Network bandwidth and physical memory are not modelled. Two RPC calls on one connection may
+ * overtake each other.
  */
 export { Channel } from './channel.ts';
 export { Cpu } from './cpu.ts';

@@ -1,44 +1,49 @@
 /**
  * # A TiDB node
  *
- * The entry point for code outside a node; code that needs no node imports `language.ts` instead.
- * It exports nodes that serve sessions (`bootTidb`), their shared catalog (`SchemaStore`), their
- * memory events (`MemoryObserver`), and transactions for the cluster's own use (`TxnStorage`). A
- * node needs a simulated process, which provides the clock, and talks to the stores and PD only
- * through messages.
+ * Code outside a TiDB node imports this file, or `language.ts` if it needs no running node. This
+ * file exports the function that starts a node (`bootTidb`), the catalog that all nodes share
+ * (`SchemaStore`), the observer of their memory events (`MemoryObserver`), and key-value
+ * transactions for the cluster's own use (`TxnStorage`). A node runs in a simulated process, which
+ * provides its clock. The node communicates with the stores and PD only through messages.
  *
  * ## Lifecycle of a statement
  *
- * 1. `Server.onCall` (`server.ts`): the SQL arrives and a task is started for it.
- * 2. `SqlSession.execute`, `executeText` (`session/session.ts`): the statement cache is consulted.
- *    SQL with a known shape is not parsed again; a scanner extracts its literals
- *    (`sql/statement-cache.ts`).
- * 3. `SqlSession.executeTracked`: parsing and planning cost CPU time on the node, and memory
- *    tracking starts (`memory/`).
- * 4. `SqlSession.runPlannable` for statements with a plan; `runUnplanned` (`statement/`) otherwise.
- * 5. `TidbNode.plan` (`node.ts`) → `planStatement` (`planner/`): builds the operator tree,
- *    which is cached with the syntax tree.
- * 6. `SessionTransaction.run` (`session/session-transaction.ts`): uses the open transaction, or
- *    autocommits.
- * 7. `StatementRunner.run` (`statement/run-statement.ts`): a locking statement gets a fresh
+ * 1. `Server.onCall` (`server.ts`): The SQL text arrives, and the server starts a task to execute
+ *    it.
+ * 2. `SqlSession.execute`, `executeText` (`session/session.ts`): The session looks the text up in
+ *    the statement cache. Two statements have the same *shape* if they differ only in their
+ *    literals. A statement of a known shape is not parsed again; a scanner only extracts its
+ *    literals (`sql/statement-cache.ts`).
+ * 3. `SqlSession.executeTracked`: The session spends the node's simulated CPU time for parsing and
+ *    planning, and starts to track the statement's memory (`memory/`).
+ * 4. `SqlSession.runPlannable` runs a statement that has a plan, and `runUnplanned` (`statement/`)
+ *    runs any other statement.
+ * 5. `TidbNode.plan` (`node.ts`) → `planStatement` (`planner/`): The planner builds the operator
+ *    tree, which is cached with the syntax tree.
+ * 6. `SessionTransaction.run` (`session/session-transaction.ts`): The statement joins the open
+ *    transaction, or runs in autocommit mode.
+ * 7. `StatementRunner.run` (`statement/run-statement.ts`): A locking statement gets a fresh
  *    for_update_ts, and is retried with a newer one after a write conflict.
- * 8. `Plan.open`, `Executor.next` (`executor/`): rows are pulled through the operators. Reads that
- *    miss the write buffer go to the stores (`copr/`, `txn/`); writes stay in the buffer until
- *    `Txn.commit`.
+ * 8. `Plan.open`, `Executor.next` (`executor/`): Rows are pulled through the operators. A read that
+ *    the transaction's write buffer cannot serve goes to the stores (`copr/`, `txn/`). Writes stay
+ *    in that buffer until `Txn.commit`.
  *
  * ## Planner and executor
  *
- * The planner builds a query from the inside out. At each step it holds a plan (the operators so
- * far) and a scope (which names refer to which of their columns). Expressions are compiled against
- * the scope into functions of a chunk and a row, so names cost nothing at run time. A table becomes
- * an operator last (`planner/reading/table-leaf.ts`), once it is known which filters, aggregations,
- * orders and limits can be pushed down to the stores.
+ * The planner starts with the tables of a query, and adds the operators of each clause on top. At
+ * each step it holds a plan, which is the operators so far, and a scope, which maps names to the
+ * output columns of that plan. Each expression is compiled against the scope into a function of a
+ * chunk (a batch of rows) and a row number, so no name is looked up at run time. The operator that
+ * reads a table is built last (`planner/reading/table-leaf.ts`), once the planner knows which
+ * filters, aggregations, sort orders and limits can be pushed down to the stores.
  *
  * A `Plan` is immutable and shared by all statements of one shape, so it contains no literal
- * values. `open` returns an `Executor`, which lives as long as the statement and returns one chunk
- * of typed columns per call. `StatementContext` (`executor/context.ts`) holds what the operators
- * share: literals, snapshot, warnings and memory trackers. When a quota is exceeded, the consuming
- * operator waits for a spill or fails with an error.
+ * values. `Plan.open` returns an `Executor`, which lives as long as the statement and returns one
+ * chunk of typed columns per call. `StatementContext` (`executor/context.ts`) holds what the
+ * operators share: literals, snapshot, warnings and memory trackers. When a memory quota is
+ * exceeded, the operator that has just allocated memory waits for a spill to disk, or fails with an
+ * error.
  *
  * | folder | contents |
  * |---|---|
@@ -50,10 +55,11 @@
  * | `copr/`, `txn/` | coprocessor client; two-phase commit, locks, region cache |
  * | `memory/` | quotas, trackers and OOM actions |
  *
- * Sessions, transactions and caches die with the node's process. The schema and the global
- * variables are shared by all nodes, and changes take effect at once (TiDB keeps them in etcd and
- * system tables, and nodes catch up within a lease). Differences between versions are listed in
- * `cluster/shared/profiles.ts`. Not simulated: privileges, histograms.
+ * Sessions, transactions and caches are lost when the node's process dies. All nodes share one
+ * schema and one set of global variables, so a change takes effect on every node at once. Real TiDB
+ * keeps them in etcd and in system tables, and its nodes catch up within a lease.
+ * `cluster/shared/profiles.ts` lists the differences between TiDB's versions. Privileges and
+ * histograms are not simulated.
  */
 
 export { bootTidb, ClusterFiles, type TidbShared, tidbShared } from './boot.ts';

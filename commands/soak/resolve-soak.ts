@@ -236,7 +236,7 @@ async function planOf(
     runTime: range,
     ...(!chosenRange && isLocalRotation(named, target) && { searchTime: LOCAL_SEARCHES }),
     ...(application && { application }),
-    draws: GENERATOR_VERSION,
+    generatorVersion: GENERATOR_VERSION,
   };
   const swarm = await restrictSwarm(generic, { name: named, options, flags, stored, say, out });
   const checkDeterminism = flags.checkDeterminism === true;

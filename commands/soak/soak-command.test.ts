@@ -80,7 +80,11 @@ describe('bad input is refused with a one-line message', () => {
 describe('the plan of a soak', () => {
   test('without flags generates every setting and the case, from every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
-    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: GENERATOR_VERSION };
+    const swarm = {
+      pins: {},
+      nemeses: NEMESES.map(({ name }) => name),
+      generatorVersion: GENERATOR_VERSION,
+    };
     expect(soak.record.plan).toEqual({
       case: 'all',
       checkDeterminism: false,
@@ -116,7 +120,7 @@ describe('the plan of a soak', () => {
       pins: { tikv: 4, txnMode: 'optimistic' },
       nemeses: NEMESES.slice(1).map(({ name }) => name),
       runTime: { fromUs: 300_000_000, toUs: 600_000_000 },
-      draws: GENERATOR_VERSION,
+      generatorVersion: GENERATOR_VERSION,
     });
     expect(seeds).toEqual(['3', '4']);
   });
@@ -183,7 +187,7 @@ test.each([
   'the command printed for a seed reproduces its generated options, for %s',
   (caseName, runTime) => {
     const nemeses = NEMESES.map(({ name }) => name);
-    const swarm = { pins: {}, nemeses, runTime, draws: 4 } as const;
+    const swarm = { pins: {}, nemeses, runTime, generatorVersion: 4 } as const;
     const plan = { case: caseName, swarm, checkDeterminism: false };
     const seeds = fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }).map(String);
     fc.assert(

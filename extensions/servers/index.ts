@@ -1,32 +1,42 @@
 /**
- * A run on real servers. They implement the same `World` as the simulated cluster, on the wall
- * clock and through mysql2. The folders are layers, and each imports only those before it:
+ * # Runs on real servers
  *
- * - `connect/`: sessions, health probes, the test database, PD's API.
- * - `logs/`: reads a server's log, and finds its crashes.
- * - `process/`: one process of a servers file, from its ports to its shutdown.
- * - `fault/`: the mechanisms. `network/` is a TCP proxy, because network namespaces need privileges
- *   on many systems. `failpoints/` maps fault points to the failpoints of TiDB's client, and reads
- *   their firings from its log. The topology lists the faults on offer (`nemesis/plan/offers.ts`),
- *   so a plan remains a function of the options.
- * - `start/`: Wavetank starts a cluster (`processes/`), or finds one (`existing/`, `kubernetes/`).
- *   Each kind implements `servers.ts`, whose diagnoses a run enforces and `preflight` prints.
- *   `local/` only generates a servers file, so there is one way to start a process.
- * - `observe/`: `real-world.ts`, and its memory, timestamps and regions. Cases know nothing of
- *   regions: `cluster/` splits their tables, follows them through PD, and decides whether a fault
- *   met them. `server-failures.ts` hands crashes and alarms to the judge, as findings.
- * - `audit/`: locks, indexes and replicas after the final reads.
- * - The files of this folder open the servers of a target. This one answers the core's questions
- *   about a target.
- * - `findings/`: a finding is reduced, measured and replayed.
- * - `run/`: one run, with its case, its plan and its observers.
- * - `soak/`, `preflight/` and `export/`: the commands of those names.
+ * With `--target`, the same workloads run on real servers. This extension implements the interface
+ * `World`, as the simulated cluster does, but on the wall clock and through the driver mysql2. Its
+ * folders are layers, and each imports only those listed before it:
  *
- * Read `runner/settings/servers-target.ts` (how real servers differ from the simulation),
- * `real-target.ts` (the servers behind each kind of `--target`), `open-world.ts` (start and
- * connect), and then `run/open-run.ts`.
+ * - `connect/` opens SQL sessions, probes the servers' health, creates the test database, and calls
+ *   PD's HTTP API.
+ * - `logs/` reads a server's log, and finds the crashes in it.
+ * - `process/` manages one server process, from the reservation of its ports to its shutdown. A
+ *   *servers file* (`servers.yaml`) describes the processes of a cluster.
+ * - `fault/` holds the mechanisms that inject faults. Network faults use a TCP proxy (`network/`),
+ *   because network namespaces need privileges on many systems. `failpoints/` maps Wavetank's fault
+ *   points to the failpoints of TiDB's transaction client, and reads from TiDB's log when they have
+ *   fired. The topology in a run's options lists the faults that the servers support
+ *   (`nemesis/plan/offers.ts`), so the fault plan still depends only on the options.
+ * - `start/` starts a cluster (`processes/`), or connects to a running cluster (`existing/`,
+ *   `kubernetes/`). Each of these implements the interface in `servers.ts`, which includes checks
+ *   of what a run needs from the servers. A run enforces those checks, and `preflight` prints them.
+ *   `local/` only generates a servers file, so that there is only one way to start a process.
+ * - `observe/` implements `World` (`real-world.ts`), and watches the servers' memory, timestamps
+ *   and regions. Workloads know nothing about regions, so `observe/cluster/` splits their tables,
+ *   follows the regions through PD, and decides whether a fault has affected them.
+ *   `server-failures.ts` passes crashes and memory alarms to the checker, which reports them as
+ *   findings.
+ * - `audit/` checks the locks, indexes and replicas after the workload's final reads.
+ * - The files directly in this folder open the servers of a target. This file exports the functions
+ *   with which the core learns about a target, such as which nodes it has.
+ * - `findings/` replays a defect that a run has found, measures how often it recurs, and shrinks
+ *   it.
+ * - `run/` assembles one run from its workload, its fault plan and its observers.
+ * - `soak/`, `preflight/` and `export/` implement the commands of those names for real servers.
  *
- * A fault that cannot be healed ends the run as *unknown*.
+ * Start with `runner/settings/servers-target.ts`, which says how real servers differ from the
+ * simulation. Then read `real-target.ts` (which servers each kind of `--target` stands for),
+ * `open-world.ts` (how they are started and connected), and `run/open-run.ts`.
+ *
+ * If a fault cannot be healed, the run ends with the verdict *unknown*.
  */
 
 import type { Topology } from '../../nemesis/faults/targets.ts';

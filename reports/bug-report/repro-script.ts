@@ -1,5 +1,5 @@
 import type { ContractFinding } from '../../checker/contract/finding.ts';
-import { closed, stepsOf } from './repro-steps.ts';
+import { endLineComment, stepsOf } from './repro-steps.ts';
 
 /** `repro.sql`: the statements of a finding, with what they need and show as comments. */
 export function reproScript(finding: ContractFinding, comments: readonly string[]): string {
@@ -10,5 +10,5 @@ export function reproScript(finding: ContractFinding, comments: readonly string[
 export function statementsOf(finding: ContractFinding): string[] {
   const { scenario } = finding;
   if (scenario === undefined) return [];
-  return stepsOf({ ...finding, scenario }).map(({ sql }) => `${closed(sql)};`);
+  return stepsOf({ ...finding, scenario }).map(({ sql }) => `${endLineComment(sql)};`);
 }

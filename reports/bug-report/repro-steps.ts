@@ -49,7 +49,7 @@ export function stepsOf(repro: Repro): ReproStep[] {
   ];
 }
 
-/** A wrong result follows the right one. */
+/** The script of a wrong result first runs the reference query, which shows the right result. */
 function referenceSteps(repro: Repro): ReproStep[] {
   const { kind, scenario } = repro;
   if (kind !== 'wrong result') return [];
@@ -91,7 +91,7 @@ export function statementOf({ scenario: { sql }, output }: Repro): string {
   if (output?.checksumOf === undefined) return sql;
   const columns = output.checksumOf.map((name) => `\`${name.replaceAll('`', '``')}\``);
   const checksum = `SUM(CRC32(CONCAT_WS(',', ${columns.join(', ')})))`;
-  return `SELECT COUNT(*) AS row_count, ${checksum} AS checksum FROM (${closed(sql)}) q`;
+  return `SELECT COUNT(*) AS row_count, ${checksum} AS checksum FROM (${endLineComment(sql)}) q`;
 }
 
 function contentsSteps({ kind, scenario: { contents } }: Repro): ReproStep[] {
@@ -119,7 +119,10 @@ export function printsManyRows({ output }: Pick<Repro, 'output'>): boolean {
   return output !== undefined && output.checksumOf === undefined && output.rows > FEW_ROWS;
 }
 
-/** A statement of a user may end in a comment, which would swallow what follows on its line. */
-export function closed(sql: string): string {
+/**
+ * Appends a newline if a user's statement ends in a line comment. Otherwise the SQL that is
+ * appended to the statement, such as a semicolon, would become part of that comment.
+ */
+export function endLineComment(sql: string): string {
   return /(?:--|#)[^\n]*$/.test(sql) ? `${sql}\n` : sql;
 }

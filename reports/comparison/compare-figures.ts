@@ -9,7 +9,8 @@
  * | two runs, or soaks of the same seeds | an interval, a fault, a statement | a seed | 25 % |
  * | soaks of different seeds | the value of a seed | a case | 10 % |
  *
- * The samples of one run are correlated, as on a busy machine, so they must differ by more.
+ * The samples of one run are correlated: a busy machine, for example, slows all of them. So the
+ * first kind of comparison requires the larger change.
  */
 import { cached } from '../../base/cached.ts';
 import type { Figure } from '../../checker/figures.ts';

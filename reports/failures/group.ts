@@ -104,7 +104,8 @@ function followsFrom(failure: Occurrences, origin: Occurrences): boolean {
   // Each leak has its own owner, however often two are found together.
   if (cause.harm === 'leak' && other.harm === 'leak') return false;
   const runs = new Set(origin.map(({ run }) => run));
-  // A replay and an invariant may blame different components for one defect.
+  // For one defect, the replay of a failure and an invariant may blame different components. So a
+  // cause that a replay has traced need not be in the same component.
   const isRelated =
     isInSameComponent(cause, other) || (cause.isTraced === true && canExplain(other, cause));
   return isRelated && failure.every(({ run }) => runs.has(run));

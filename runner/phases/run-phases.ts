@@ -4,29 +4,36 @@ import type { PhasesControl, PhasesInput, PhasesResult } from './input-and-resul
 import { tsoWaitUs, untilHangsAreDecided, untilHealed } from './liveness-waits.ts';
 
 /**
- * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
+ * Takes a run through all its phases. This function uses no files, wall clock or terminal, so it
+ * also works in a browser.
  *
- *     setup ─▶ safety: case and plan ─▶ heal all ─▶ liveness, final reads ─▶ checks ─▶ audit
+ *     setup ─▶ safety ─▶ heal all faults ─▶ liveness, final reads ─▶ checks ─▶ audit
  *
- * Persistent output goes through the observer. Rejects if the observer throws, and with `Halted`
- * at `haltUs`. A failure of the case or of the database is a result, not a rejection.
+ * In the *safety* phase the workload runs while the planned faults are injected. In the *liveness*
+ * phase every client must succeed again. Everything that is saved goes through `input.observer`.
+ * The promise rejects if that observer throws, and it rejects with `Halted` when virtual time
+ * reaches `control.haltUs`. A failure of the workload or of the database does not reject the
+ * promise, but is reported in the result.
  */
 export async function runPhases(
   input: PhasesInput,
   control: PhasesControl = {},
 ): Promise<PhasesResult> {
-  // A worker starts inside a Node callback, where ticks run before promises. Without this await, a
-  // drain would return before user code has finished.
+  // A worker process calls this function from a Node callback, where `process.nextTick` callbacks
+  // run before pending promises. The simulator uses `nextTick` to wait until the workload's
+  // promises have run (`runner/run/drain.ts`). This await moves the run into a promise callback;
+  // without it, the first such wait would end too early.
   await Promise.resolve();
   try {
     const run = new ActiveRun(input, control);
-    return await checkedResult(run, await allPhases(run));
+    return await checkFinishedRun(run, await executePhases(run));
   } finally {
     input.embedding?.release();
   }
 }
 
-async function allPhases(run: ActiveRun): Promise<PhaseEnding> {
+/** Runs the setup, safety and liveness phases, and stops at the first that cannot finish. */
+async function executePhases(run: ActiveRun): Promise<PhaseEnding> {
   const { input, context, probe } = run;
   const { target, plan, runTimeUs, case: workload } = input;
   const setup = await run.phase('setup', 0, async () => {
@@ -34,7 +41,7 @@ async function allPhases(run: ActiveRun): Promise<PhaseEnding> {
     await probe?.prepare(plan);
     await target.afterSetup(context, workload);
   });
-  // A setup failure is not a crash of the harness.
+  // An error during the setup ends the run, but is not reported as a crash of Wavetank itself.
   if (setup.why !== undefined) return { why: setup.why, crashed: false };
 
   const { injector, deadline } = run.startFaults();
@@ -53,16 +60,19 @@ async function allPhases(run: ActiveRun): Promise<PhaseEnding> {
   });
 }
 
-async function checkedResult(run: ActiveRun, ending: PhaseEnding): Promise<PhasesResult> {
+/** Stops the cluster and runs the final checks, also if the run was aborted in some phase. */
+async function checkFinishedRun(run: ActiveRun, ending: PhaseEnding): Promise<PhasesResult> {
   const { checker, earlyEnd } = run;
   const isComplete = ending.why === undefined;
   run.injector?.healAll();
   run.drainLogs();
-  // Read before the cluster stops, because shutdown events are not part of the run.
+  // The outcome is collected before the cluster stops, because the events of the shutdown must not
+  // count as part of the run.
   const outcome = run.outcome();
-  const compared = checker.compareWithCluster(isComplete);
+  const clusterChecks = checker.compareWithCluster(isComplete);
   await run.input.cluster.stop();
-  // Real servers may log more while the remaining faults are healed.
+  // The logs are collected once more, because real servers may write further lines while they are
+  // stopped and their remaining faults are healed.
   run.drainLogs();
   if (!isComplete) checker.cutHistory();
   const checks = checker.conclude({
@@ -80,6 +90,6 @@ async function checkedResult(run: ActiveRun, ending: PhaseEnding): Promise<Phase
     interrupted: ending.interrupted ?? (isComplete && earlyEnd?.reason === 'interrupt'),
     aborted: ending.interrupted === true,
     contract: checker.contractSummary(),
-    checks: [...checks, ...compared],
+    checks: [...checks, ...clusterChecks],
   });
 }

@@ -2,8 +2,9 @@ import { folderNameOf } from '../../checker/contract/signature.ts';
 import { FINDING_KINDS, type SignatureParts } from '../../rules/identity.ts';
 
 /**
- * The parts of a finding, from its signature or the name of its folder; undefined for another text.
- * They have lost their capitals and punctuation, and give the same name again.
+ * Parses the signature of a finding, or the name of its folder. Returns undefined for any other
+ * text. Parsing is lossy, because the parts lose their capitals and punctuation, but the folder
+ * name round-trips: the parsed parts give the same folder name as the original parts.
  */
 export function findingIn(text: string): SignatureParts | undefined {
   const name = folderNameOf(text);

@@ -49,14 +49,23 @@ function conditionsOf({ swarm }: SoakPlan): Pick<ComparedResult, 'isSimulated' |
 
 /** Every part of the plan has an entry, so two set-ups are the same only if their plans are. */
 function setupOfPlan({ case: caseName, swarm, checkDeterminism }: SoakPlan): SetupEntry[] {
-  const { pins, nemeses, faults, draws = 1, cores, runTime, searchTime, ...rest } = swarm;
+  const {
+    pins,
+    nemeses,
+    faults,
+    generatorVersion = 1,
+    cores,
+    runTime,
+    searchTime,
+    ...rest
+  } = swarm;
   const { allowsMix, notInMix = [], application, ...others } = rest;
   // A new field of the plan does not compile until it has an entry. The version has these two.
   others satisfies Record<Exclude<keyof typeof others, 'product' | 'version'>, never>;
   const settings = SETTING_LIST.flatMap(([name, { flag }]) =>
     pins[name] === undefined ? [] : { name: flag, value: printed(name, pins[name]) },
   );
-  const generator = `version ${draws}${cores === undefined ? '' : ` for ${counted(cores, 'core')}`}`;
+  const generator = `version ${generatorVersion}${cores === undefined ? '' : ` for ${counted(cores, 'core')}`}`;
   const planned = faults && counted(faults.length, 'planned fault');
   const ranges = [runTime, searchTime ?? []].flat().map(describeRange);
   const ofGenerator = {

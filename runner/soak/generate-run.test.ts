@@ -23,7 +23,7 @@ import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 const SWARM = {
   pins: {},
   nemeses: NEMESES.map(({ name }) => name),
-  draws: GENERATOR_VERSION,
+  generatorVersion: GENERATOR_VERSION,
 } as const;
 const ANY = {
   case: ALL_CASES,
@@ -136,8 +136,8 @@ test.each([
   (name, digest) => {
     const nemeses = ['random_kill', 'loss', 'pause', 'storm', 'region-shuffle', 'fault_points'];
     const runTime = { fromUs: 4_000_000, toUs: 900_000_000 };
-    for (const draws of [2, GENERATOR_VERSION] as const) {
-      const plan = { ...ANY, case: name, swarm: { pins: {}, nemeses, runTime, draws } };
+    for (const generatorVersion of [2, GENERATOR_VERSION] as const) {
+      const plan = { ...ANY, case: name, swarm: { pins: {}, nemeses, runTime, generatorVersion } };
       const runs = SEEDS.slice(0, 200).map((seed) => replayCommand(optionsOfSeed(seed, plan), ''));
       expect(createHash('sha256').update(runs.join('\n')).digest('hex').slice(0, 16)).toBe(digest);
     }

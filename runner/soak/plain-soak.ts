@@ -10,7 +10,7 @@ import { ANY_RUNS } from './swarm-run-time.ts';
 /** The plan of `wavetank soak` without other flags than `pins`. */
 export function plainSoak(name = ALL_CASES, pins: Settings = {}): SoakPlan {
   const nemeses = NEMESES.map((nemesis) => nemesis.name);
-  const swarm = { pins, nemeses, runTime: ANY_RUNS, draws: GENERATOR_VERSION };
+  const swarm = { pins, nemeses, runTime: ANY_RUNS, generatorVersion: GENERATOR_VERSION };
   return { case: name, swarm, checkDeterminism: false };
 }
 

@@ -164,11 +164,15 @@ function shownIn(seed: FailedSeed): Violation {
   return isDeciding(seed) ? { ...deciding, check: run.check, cause: run.cause } : cause;
 }
 
-/** The lines that accept one failure must not accept another of the same run. */
+/**
+ * Selects the entries of `expected-findings` that belong to one failure, so that accepting it does
+ * not also accept another failure of the same run.
+ */
 function adviceOn({ run, violations }: FailedSeed): FailureAdvice {
   const accepts = (some: readonly Violation[], entry: string): boolean =>
     some.some((one) => isListed(entryOf(one), [entry]));
-  // A finding has further entries, for what it hides and for the other symptoms of its defect.
+  // To accept a finding, the user must also accept the violations that it masks and the other
+  // symptoms of its defect. So entries that match no violation go to the first finding.
   const firstFinding = run.violations?.find(({ finding, isExpected }) => finding && !isExpected);
   const ownsRest = (entry: string): boolean => {
     const owner = (identityInEntry(entry).finding && firstFinding) ?? run.violations?.[0];

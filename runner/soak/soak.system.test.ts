@@ -26,7 +26,12 @@ import { SoakFolder, type SoakPlan } from './soak-folder.ts';
 import { SILENT_SOAK } from './soak-progress.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
-const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS, draws: 4 } as const;
+const SWARM = {
+  pins: {},
+  nemeses: ['random_kill'],
+  runTime: SHORT_RUNS,
+  generatorVersion: 4,
+} as const;
 const FOUND = ['found-suicide', 'found-memory', 'found-deaf', 'found-hang'] as const;
 const PLAN: SoakPlan = { case: 'ledger', swarm: SWARM, checkDeterminism: false };
 
@@ -279,7 +284,9 @@ describe('a long seed heals, checks and counts for the time that it covered', ()
 });
 
 test("a soak of an earlier release marks the seeds that used today's generator", async () => {
-  const { results } = await soakOf(newFolder({ swarm: { ...SWARM, draws: 2 } }), { 1: 'valid' });
+  const { results } = await soakOf(newFolder({ swarm: { ...SWARM, generatorVersion: 2 } }), {
+    1: 'valid',
+  });
   expect(sampleSoakReport(results).cause).toMatch(/and 1 seed used today's generator$/);
 });
 

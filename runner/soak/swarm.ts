@@ -77,8 +77,8 @@ export interface Swarm {
   readonly application?: Deployment;
   /** The faults of `--plan`, which replace the nemeses. */
   readonly faults?: readonly Template[];
-  /** Version of the generator that began the soak; absent: the first. */
-  readonly draws?: number;
+  /** The version of the generator that began the soak. It is absent for version 1. */
+  readonly generatorVersion?: number;
 }
 
 /** The generator version of new soaks. A new nemesis raises it by its own declaration. */
@@ -204,6 +204,6 @@ export function pick<const T>(rng: Rng, from: readonly T[]): T {
 }
 
 /** Whether another version of the generator ran the first seeds. */
-export function hasOtherGenerator({ draws }: Swarm): boolean {
-  return draws !== GENERATOR_VERSION;
+export function hasOtherGenerator({ generatorVersion }: Swarm): boolean {
+  return generatorVersion !== GENERATOR_VERSION;
 }

@@ -12,7 +12,10 @@ import type { ResponseContext } from '../responses/response-context.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
 import type { ChangeListener } from './state-change.ts';
 
-/** PD's `lease`. Not imported, so that a member's longer lease is found. */
+/**
+ * PD's `lease`. The value is copied here, not imported, so that a longer lease in the simulated PD
+ * fails the check.
+ */
 const LEASE_US = 3_000_000;
 
 /** Smaller differences are not clock jumps, because the oracle reads its clock only every 50 ms. */

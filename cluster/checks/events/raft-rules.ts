@@ -15,7 +15,10 @@ import type { ChangeListener } from './state-change.ts';
 const INITIAL_INDEX = 5;
 /** A peer rejects votes for this long after a message from its leader: 10 ticks, less a margin. */
 const VOTE_LEASE_US = 8_000_000;
-/** TiKV's `raft-store-max-leader-lease`. Not imported, so that a store's longer lease is found. */
+/**
+ * TiKV's `raft-store-max-leader-lease`. The value is copied here, not imported, so that a longer
+ * lease in the simulated store fails the check.
+ */
 const LEASE_US = 9_000_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 

@@ -1,7 +1,8 @@
 /**
- * The lifetimes that a transaction client chooses must be of use when it chooses them. A TTL counts
- * from the transaction's start, so a long one can have expired already. Only the client's side can
- * judge that, because a request may reach its store at any later time.
+ * Checks the lock TTLs and the GC safe points that a transaction client chooses. A new lock must
+ * have its full TTL left. A TTL counts from the start of the transaction, so the client must add
+ * the transaction's age, or the lock of a long transaction would already have expired. The check
+ * runs when the client sends a request, because the request may reach its store at any later time.
  */
 import { say, txn } from '../../../rules/message.ts';
 import type {
@@ -14,7 +15,10 @@ import { duration } from '../message-parts.ts';
 import type { ResponseContext } from './response-context.ts';
 import type { TransactionLog } from './transaction-log.ts';
 
-/** client-go's `ManagedLockTTL` and `defaultLockTTL`. Not imported, so that others are found. */
+/**
+ * client-go's `ManagedLockTTL` and `defaultLockTTL`. The values are copied here, not imported, so
+ * that a wrong constant in the simulated client fails the check.
+ */
 const PESSIMISTIC_TTL_MS = 20_000;
 const OPTIMISTIC_TTL_MS = 3000;
 

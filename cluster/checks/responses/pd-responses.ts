@@ -11,7 +11,10 @@ import type { ResponseContext } from './response-context.ts';
 const ID_RANGES_KEPT = 256;
 /** Routes that cost as much to check as a small response. */
 const ROUTES_PER_COST = 32;
-/** `tso-save-interval`. Not imported, so that another window is found. */
+/**
+ * PD's `tso-save-interval`. The value is copied here, not imported, so that a wrong interval in the
+ * simulated PD fails the check.
+ */
 const WINDOW_MS = 3000;
 
 /** Checks PD's responses, and the transactions on etcd that they rest on. */

@@ -1,6 +1,6 @@
 import type { StatementContext } from '../executor/context.ts';
 import { toStored } from '../executor/expression/value.ts';
-import { type Executor, Plan, ready } from '../executor/plan.ts';
+import { type Executor, executorOfChunk, Plan } from '../executor/plan.ts';
 import { columnFor } from '../executor/rows/columns.ts';
 import type { SystemTable } from '../information-schema/described-table.ts';
 import { PSEUDO_ROWS } from './reading/estimate.ts';
@@ -28,7 +28,7 @@ class MemTableScan extends Plan {
       for (const row of rows) column.push(toStored(row[at] ?? null, type));
       return column;
     });
-    return ready({ columns, length: rows.length });
+    return executorOfChunk({ columns, length: rows.length });
   }
 }
 

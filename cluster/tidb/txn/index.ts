@@ -1,8 +1,8 @@
 /**
  * # The transaction client
  *
- * The part of a TiDB node that talks to TiKV and PD, modelled on client-go. Lifecycle of a ledger
- * transaction:
+ * This part of a TiDB node sends the requests to TiKV and PD, and is modelled on client-go. A
+ * transaction of the ledger workload takes these steps:
  *
  * ```
  *   begin      TxnStorage.begin ─ PdClient.timestamp                     start_ts
@@ -13,27 +13,33 @@
  *              or: Prewriter.run ─ commit_ts ─ commit primary ─ (secondaries, later)
  * ```
  *
- * **Errors are routine.** If a region has moved or split, the store returns a region error, the
- * cache is updated (`region-cache.ts`) and the keys are located again (`region-request.ts`). If
- * another transaction's lock is in the way, its primary decides the outcome (`lock-resolver.ts`).
- * If a store does not respond, the request is retried within a backoff budget (`backoff.ts`),
- * on other peers if the store also fails a health check (`store-liveness.ts`).
+ * **Errors are routine.** If a region has moved or split, the store returns a region error. The
+ * client then updates its region cache (`region-cache.ts`) and locates the keys again
+ * (`region-request.ts`). If another transaction's lock blocks a request, the client resolves the
+ * lock according to the status of its primary key (`lock-resolver.ts`). If a store does not
+ * respond, the client retries the request until its backoff budget is used up (`backoff.ts`). If
+ * that store also fails a health check, the retries go to other peers of the region
+ * (`store-liveness.ts`).
  *
- * **Undetermined results.** If the response to the deciding request is lost (the primary's commit
- * or, with async commit, any prewrite) and no retry gets one, the outcome is unknown. The
- * connection is closed, and that is all that the client sees (`two-phase-commit.ts`).
+ * **Undetermined results.** One request decides whether a transaction commits: the commit of the
+ * primary key or, with async commit, any prewrite. If the response to that request is lost, and no
+ * retry gets a response, the outcome is unknown. TiDB then closes the SQL connection, and the
+ * application gets no other sign of the problem (`two-phase-commit.ts`).
  *
- * **Orphaned locks.** A lock may belong to a client that is gone. Its primary is checked and, for
- * an async commit, all its keys (`async-commit-recovery.ts`). Locks that no reader hits are
- * resolved by GC before it drops old versions (`gc-worker.ts`).
+ * **Orphaned locks.** A lock may belong to a transaction whose TiDB node has died. The client that
+ * encounters such a lock checks its primary key and, for an async commit, all other keys of its
+ * transaction (`async-commit-recovery.ts`). The GC worker resolves the locks that no client
+ * encounters, before it drops old versions (`gc-worker.ts`).
  *
- * **Replica reads.** A follower can serve a snapshot (`RegionRequestSender.read`) after a ReadIndex
- * request to its leader, or a stale read below its resolved timestamp.
+ * **Replica reads.** A follower can serve a snapshot read (`RegionRequestSender.read`) after it has
+ * sent a ReadIndex request to its leader. Without such a request, a follower can serve a stale read
+ * below its resolved timestamp.
  *
- * **Autocommit point reads** use the maximum timestamp, so they work without PD until the cached GC
- * safe point expires (`safe-point-cache.ts`).
+ * **Autocommit point reads** read at the maximum timestamp instead of fetching one from PD. So they
+ * keep working without PD until the cached GC safe point expires (`safe-point-cache.ts`).
  *
- * Not simulated: replica selectors that avoid slow stores, gRPC request batching.
+ * client-go's replica selectors that avoid slow stores, and its batching of gRPC requests, are not
+ * simulated.
  */
 
 export { attemptsOf } from './attempt-errors.ts';

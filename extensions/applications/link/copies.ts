@@ -1,4 +1,7 @@
-/** The values that cross the link as copies, because a reference would not serve. */
+/**
+ * These kinds of value are serialized when they pass between the simulator and an application's
+ * process. Other objects are passed as proxies, but a proxy cannot replace one of these values.
+ */
 import { types } from 'node:util';
 
 /** A kind of value that is taken apart, and built again on the other side. */

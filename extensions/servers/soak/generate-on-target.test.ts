@@ -30,7 +30,7 @@ test('every generated run is supported by the servers', () => {
     pins: { target },
     nemeses,
     runTime: REAL_RUNS,
-    draws: GENERATOR_VERSION,
+    generatorVersion: GENERATOR_VERSION,
     product: 'MariaDB',
   };
   const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;

@@ -13,7 +13,7 @@ test.each([
     nemeses: [],
     runTime: LOCAL_RUNS,
     version,
-    draws: GENERATOR_VERSION,
+    generatorVersion: GENERATOR_VERSION,
   };
   for (const name of Object.keys(CASES).filter((each) => each !== 'memory'))
     expect(withLocalLoad('1', name, {}, swarm).quotaProbe, name).toBe(quotaProbe);

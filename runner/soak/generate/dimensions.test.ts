@@ -17,7 +17,7 @@ const SWARM: Swarm = {
   runTime: LOCAL_RUNS,
   product: 'TiDB',
   version: 'v8.5.0',
-  draws: GENERATOR_VERSION,
+  generatorVersion: GENERATOR_VERSION,
 };
 
 function drawnIn(seeds: readonly number[], swarm: Swarm): Set<unknown> {

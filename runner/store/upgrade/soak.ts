@@ -16,7 +16,28 @@ interface StoredSwarm {
   readonly cores?: number;
   readonly runTime: { readonly fromUs: number; readonly toUs: number };
   readonly searchTime?: unknown;
-  readonly draws?: number;
+  readonly generatorVersion?: number;
+}
+
+/** Converts a plan to the form of `soak.json`, where `generatorVersion` is called `draws`. */
+export function toSoakFile(plan: { readonly swarm: StoredSwarm }): object {
+  return renameSwarmField(plan, 'generatorVersion', 'draws');
+}
+
+/** Converts a plan that was read from `soak.json` to the field names in the code. */
+export function fromSoakFile<Plan extends { readonly swarm: StoredSwarm }>(plan: Plan): Plan {
+  return renameSwarmField(plan, 'draws', 'generatorVersion');
+}
+
+/** Renames a field in place, so that the file keeps its order. A damaged plan is left as it is. */
+function renameSwarmField<Plan extends { readonly swarm: object }>(
+  plan: Plan,
+  from: string,
+  to: string,
+): Plan {
+  if (!plan?.swarm) return plan;
+  const fields = Object.entries(plan.swarm).map(([key, value]) => [key === from ? to : key, value]);
+  return { ...plan, swarm: Object.fromEntries(fields) };
 }
 
 /** A nemesis that no generator selects has come from a flag, which every version had. */
@@ -33,14 +54,18 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
 ): Plan {
   const sized = withStoredSearchTime(withStoredCores(plan.swarm, stored), stored);
   const current = withStoredServers(withStoredSupport(sized, stored), stored);
-  const { draws } = stored;
+  const { generatorVersion } = stored;
   // Release 0.4.0 used no `mix` if a nemesis was excluded.
   const lacksMix = current.notInMix !== undefined && stored.allowsMix === undefined;
-  if (draws === current.draws && !lacksMix) return { ...plan, swarm: current };
-  const { draws: _, allowsMix: __, notInMix: ___, ...unmixed } = current;
-  const swarm = (draws ?? 1) >= 6 && !lacksMix ? current : unmixed;
-  const nemeses = swarm.nemeses.filter((name) => isKnownTo(draws ?? 1, name));
-  return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
+  if (generatorVersion === current.generatorVersion && !lacksMix)
+    return { ...plan, swarm: current };
+  const { generatorVersion: _, allowsMix: __, notInMix: ___, ...unmixed } = current;
+  const swarm = (generatorVersion ?? 1) >= 6 && !lacksMix ? current : unmixed;
+  const nemeses = swarm.nemeses.filter((name) => isKnownTo(generatorVersion ?? 1, name));
+  return {
+    ...plan,
+    swarm: { ...swarm, nemeses, ...(generatorVersion === undefined ? {} : { generatorVersion }) },
+  };
 }
 
 /** A soak may resume on another machine. */
@@ -50,9 +75,12 @@ function withStoredCores(swarm: StoredSwarm, { cores }: StoredSwarm): StoredSwar
 }
 
 /** Up to 0.7.0, a search among other cases was as long as they. */
-function withStoredSearchTime(swarm: StoredSwarm, { draws = 1 }: StoredSwarm): StoredSwarm {
+function withStoredSearchTime(
+  swarm: StoredSwarm,
+  { generatorVersion = 1 }: StoredSwarm,
+): StoredSwarm {
   const { searchTime: _, ...earlier } = swarm;
-  return draws < 9 ? earlier : swarm;
+  return generatorVersion < 9 ? earlier : swarm;
 }
 
 /** Real servers supported fewer nemeses in earlier releases. */
@@ -62,8 +90,10 @@ function withStoredSupport(swarm: StoredSwarm, stored: StoredSwarm): StoredSwarm
 }
 
 /** Whether a soak records the version of its servers, as it does from release 0.6.0. */
-export function recordsVersion({ draws = 1 }: Pick<StoredSwarm, 'draws'>): boolean {
-  return draws >= 7;
+export function recordsVersion({
+  generatorVersion = 1,
+}: Pick<StoredSwarm, 'generatorVersion'>): boolean {
+  return generatorVersion >= 7;
 }
 
 /** Release 0.5.0 stored no version, and its shortest local seed was of two minutes, not four. */
@@ -79,5 +109,5 @@ function withStoredServers(current: StoredSwarm, stored: StoredSwarm): StoredSwa
 
 /** Undefined if it is today's. Release 0.1.0 had no soak of all cases. */
 export function storedDefaultCase(stored: StoredSwarm | undefined): string | undefined {
-  return stored !== undefined && stored.draws === undefined ? 'ledger' : undefined;
+  return stored !== undefined && stored.generatorVersion === undefined ? 'ledger' : undefined;
 }

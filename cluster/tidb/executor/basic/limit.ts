@@ -3,7 +3,14 @@ import { SqlError } from '../../../shared/errors.ts';
 import { take } from '../../row-buffer.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
-import { type Executor, operator, Plan, picked, type Rows, ready } from '../plan.ts';
+import {
+  type Executor,
+  executorOfChunk,
+  operator,
+  Plan,
+  type Rows,
+  selectColumns,
+} from '../plan.ts';
 
 /** LIMIT count OFFSET offset, evaluated at execution time. */
 export interface RowWindow {
@@ -50,8 +57,8 @@ export class Limit extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const { offset, count } = windowOf(ctx, this.window);
-    if (count === 0) return ready();
-    return limited(picked(this.child.open(ctx), this.output), offset, count);
+    if (count === 0) return executorOfChunk();
+    return limited(selectColumns(this.child.open(ctx), this.output), offset, count);
   }
 }
 

@@ -2,7 +2,7 @@ import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, NO_ROW, type StatementContext } from '../context.ts';
 import { withBlockingCalls } from '../expression/blocking-call.ts';
-import { type Executor, mapped, Plan, ready } from '../plan.ts';
+import { type Executor, executorOfChunk, mapChunks, Plan } from '../plan.ts';
 import { computeColumn } from '../rows/columns.ts';
 
 /** Computes expressions. Plain column references are passed through without copying. */
@@ -40,7 +40,7 @@ export class Projection extends Plan {
       columns: items.map((item) => computeColumn(ctx, item, chunk)),
       length: chunk.length,
     });
-    return mapped(this.child.open(ctx), (chunk) => withBlockingCalls(ctx, () => compute(chunk)));
+    return mapChunks(this.child.open(ctx), (chunk) => withBlockingCalls(ctx, () => compute(chunk)));
   }
 }
 
@@ -67,6 +67,6 @@ export class TableDual extends Plan {
   }
 
   protected start(): Executor {
-    return ready(this.estimate === 0 ? undefined : NO_ROW);
+    return executorOfChunk(this.estimate === 0 ? undefined : NO_ROW);
   }
 }

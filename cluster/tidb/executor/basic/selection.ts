@@ -5,7 +5,7 @@ import { take } from '../../row-buffer.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { withBlockingCalls } from '../expression/blocking-call.ts';
 import { truth } from '../expression/coerce.ts';
-import { type Executor, mapped, Plan } from '../plan.ts';
+import { type Executor, mapChunks, Plan } from '../plan.ts';
 
 /** Returns the rows for which every condition is true. */
 export class Selection extends Plan {
@@ -23,7 +23,7 @@ export class Selection extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const filter = (chunk: Chunk) => filterChunk(ctx, chunk, this.conditions);
-    return mapped(this.child.open(ctx), (chunk) => withBlockingCalls(ctx, () => filter(chunk)));
+    return mapChunks(this.child.open(ctx), (chunk) => withBlockingCalls(ctx, () => filter(chunk)));
   }
 }
 

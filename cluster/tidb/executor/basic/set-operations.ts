@@ -6,7 +6,7 @@ import type { SqlType } from '../../schema/catalog-type.ts';
 import { GroupTable } from '../aggregate/group-table.ts';
 import type { StatementContext } from '../context.ts';
 import { chunkListBytes } from '../held-bytes.ts';
-import { type Executor, operator, Plan, type Rows, rowsOf } from '../plan.ts';
+import { concatChunks, type Executor, operator, Plan, type Rows } from '../plan.ts';
 import { takeWhere } from '../rows/columns.ts';
 
 /** Concatenates inputs that have the same types. */
@@ -22,7 +22,7 @@ export class UnionAll extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const children = this.inputs.map((child) => child.open(ctx));
-    return operator(() => rowsOf(...children), ...children);
+    return operator(() => concatChunks(...children), ...children);
   }
 }
 

@@ -9,7 +9,7 @@ import { RowContainer } from '../../memory/row-container.ts';
 import { take } from '../../row-buffer.ts';
 import type { StatementContext } from '../context.ts';
 import { chunkListBytes } from '../held-bytes.ts';
-import { type Executor, Operator, operator, Plan, type Rows, rowsOf } from '../plan.ts';
+import { concatChunks, type Executor, Operator, operator, Plan, type Rows } from '../plan.ts';
 import { pagesOf } from '../rows/columns.ts';
 import { HeldRows, SpillableRows } from '../rows/spillable-rows.ts';
 import { orderText, type SortKey, sortedNumbers } from './order.ts';
@@ -34,7 +34,9 @@ export class Sort extends Plan {
     const child = this.child.open(ctx);
     const tracker = ctx.memory.newExecutorTracker(id);
     const sorting = { ctx, child, keys, types, tracker, disk: ctx.memory.newDiskTracker(id) };
-    return ctx.tableBytes.flaggedSpill ? new FlaggedSort(sorting) : new PartitionedSort(sorting);
+    return ctx.tableBytes.hasParallelSpill
+      ? new FlaggedSort(sorting)
+      : new PartitionedSort(sorting);
   }
 }
 
@@ -68,7 +70,7 @@ class PartitionedSort extends Operator {
     this.audit('at the end of its input');
     if (sorted.length > 0 && ctx.bugs.has('mem.sortPartitionLost')) current.close();
     else sorted.push(this.inOrder(current));
-    yield* sorted.length === 1 ? rowsOf(...sorted) : merged(this.sorting, sorted);
+    yield* sorted.length === 1 ? concatChunks(...sorted) : merged(this.sorting, sorted);
     this.audit('at the end of its output');
   }
 
@@ -173,7 +175,7 @@ class FlaggedSort extends Operator {
       ctx.memory.audit?.compareAgain(this.sorting.tracker, 'while returning rows');
     }
     yield* this.spill(order);
-    yield* rowsOf(runs.merged());
+    yield* concatChunks(runs.merged());
     this.audit('at the end of its output');
   }
 }

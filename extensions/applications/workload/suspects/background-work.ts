@@ -3,7 +3,10 @@ import { type Activity, type AppStatement, hasFailed, isWrite } from '../../sql/
 import { mayShareRows, partsOf } from '../../sql/statement-parts.ts';
 
 const ACTIVITIES_MAX = 4;
-/** A shorter value identifies a row only as the id in its own table. */
+/**
+ * A value with at least this many characters is taken to identify a row in any statement. Shorter
+ * values are ambiguous across tables, so they count only as the id of a row in the same table.
+ */
 const KEY_CHARS = 6;
 /**
  * Code takes no virtual time, so its next step follows after at most a connect or a stub's latency.
