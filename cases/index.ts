@@ -1,13 +1,13 @@
 /**
- * Cases: workloads that run against a cluster, and the rules that must hold afterwards.
+ * A *case* is a workload that runs against a cluster, with the rules that must hold afterwards.
  *
  * A case is a few ordinary async functions that use SQL sessions. It cannot see what is behind a
  * session (the simulated cluster or real servers), and uses only the clock and the random streams
- * that it is given. It reports nothing directly: it records a history of operations, which its
+ * that it is given. A case reports no result itself. It records a history of operations, which its
  * checker reads during the run or later. See `shared/case.ts` for the phases of a run.
  *
- * Each file and folder here is a case, except `shared/`: the client and the parts that cases have
- * in common. To add a case, add a file here and a line in {@link CASES}.
+ * Each file and folder here is a case, except `shared/`, which holds the client and the parts that
+ * cases have in common. To add a case, add a file here and a line in {@link CASES}.
  *
  * In `shared/`, `client/` connects and paces the clients, and `statements/` sends and records their
  * statements. `styles/` varies transactions, `reads/` adds reads to them, and `schema-changes/`

@@ -1,9 +1,9 @@
 /**
  * Wavetank as a library: `import { defineCase, run, simulate } from 'wavetank'`.
  *
- * `defineCase` describes a workload, `defineNemesis` its faults. `simulate` runs them in memory and
- * returns the verdict with the history, which suits a unit test. `run` does the same and saves a
- * folder with a report, as `wavetank run` does.
+ * `defineCase` describes a workload, and `defineNemesis` describes faults. `simulate` runs a
+ * workload in memory and returns the verdict with the history, which suits a unit test. `run` does
+ * the same and saves a folder with a report, as `wavetank run` does.
  *
  * Only the exports of this file are public.
  */

@@ -10,13 +10,13 @@ import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { stormOf } from './storm.ts';
 
 /**
- * Nemeses: the faults of a run, and the plan that says when each happens.
+ * This folder generates the faults of a run, and the plan that says when each fault happens.
  *
  * A *nemesis* is a pure function from a random stream, a topology and a start time to faults
  * (`nemesis.ts`). A *fault* is injected into one target and healed later (`fault.ts`,
  * `fault-kinds.ts`). A *plan* is the list of all faults of a run (`plan.ts`): plain data, decided
- * before the run starts. It can be printed without running, saved with the history, edited by hand,
- * shrunk, or run against another cluster. `inject/` executes it.
+ * before the run starts. A plan can be printed without running, saved with the history, edited by
+ * hand, shrunk, or run against another cluster. `inject/` executes it.
  *
  * ```
  *   random_kill ──┐ one at a time,      ┌──────────────────────────────┐ the runner
@@ -26,14 +26,15 @@ import { stormOf } from './storm.ts';
  * ```
  *
  * Names, targets and durations are tipocket's, so that a failure seen there can be reproduced here;
- * `origin` marks this project's additions. Three things differ. One fault describes both the
- * injection and the heal. Each round of each nemesis has its own random stream, so that omitting
- * one nemesis does not change the choices of another. Where tipocket misspells a name, hits the
- * wrong node or ignores a failure (`kill_pd_nonleader_5min`, `strobe_skews`, the schedulers), the
- * fault works as intended.
+ * `origin` marks this project's additions. Three things differ from tipocket. One fault describes
+ * both the injection and the heal. Each round of each nemesis has its own random stream, so that
+ * omitting one nemesis does not change the choices of another. Where tipocket misspells a name,
+ * hits the wrong node or ignores a failure (`kill_pd_nonleader_5min`, `strobe_skews`, the
+ * schedulers), the fault works as intended.
  *
- * A few targets are roles, because only the running cluster knows which node has them: `pd-leader`
- * is resolved when the fault begins, and the fault's record names the node.
+ * A few targets are roles instead of nodes, because only the running cluster knows which node has
+ * the role. For example, `pd-leader` is resolved when the fault begins, and the fault's record
+ * names the node.
  *
  * The files of this folder are the nemeses, by subject. `faults/` has the kinds of fault and their
  * targets, and `plan/` turns the rounds of nemeses into a plan.

@@ -1,20 +1,22 @@
 /**
- * The case `generated-sql`: random schemas, writes and queries, judged as SQLancer judges them.
+ * The case `generated-sql` generates random schemas, writes and queries, and checks their results
+ * with the methods of SQLancer.
  *
  *     generate/ ──▶ steps ──▶ judge.ts ──▶ the server
  *                                │  └────▶ model/: tables as arrays, queries as nested loops
  *                                ▼
  *                            mismatch ──▶ reduce-script.ts ──▶ a short SQL script
  *
- * Every such client has tables of its own, so that the model knows their contents. Beside them,
- * as many clients compete for the unique keys of one shared table (`contention/`). The first
- * mismatch ends the safety phase. Probes (`generate/probes/`) give each operator its edge cases,
- * and `probe.ts` measures which of them it has met. On a real TiDB, `generate/paths/` adds a table
- * that is read by every access path, and written by pipelined DML.
+ * Each client that runs generated SQL has its own tables, so that the model knows their contents.
+ * The same number of other clients compete for the unique keys of one shared table (`contention/`).
+ * The first mismatch between the server and the model ends the safety phase. *Probes*
+ * (`generate/probes/`) are statements that target the edge cases of one operator, and `probe.ts`
+ * measures which edge cases each operator has met. On a real TiDB, `generate/paths/` adds a table
+ * that is read through every access path, and written by pipelined DML.
  *
- * Unlike other cases it checks each response at once, because the next statement depends on the
- * model's state. The history records those comparisons. The model shares no code with the simulated
- * executor.
+ * Unlike other cases, this case checks each response at once, because the next statement depends on
+ * the model's state. The history records those comparisons. The model shares no code with the
+ * simulated executor.
  */
 
 import { cached } from '../../base/cached.ts';

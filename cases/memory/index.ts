@@ -1,41 +1,48 @@
 /**
- * The case `memory`: generated statements under memory pressure, each compared with itself under an
- * ample quota. The models are SQLite's out-of-memory tests and Velox's fuzzers.
+ * The case `memory`, also called the *memory search*, runs generated statements under memory
+ * pressure. It compares each result with the result of the same statement under an ample quota. The
+ * design follows SQLite's out-of-memory tests and Velox's fuzzers.
  *
  *     generate/ ─▶ scenario ─▶ execute/ ─▶ record ─▶ the judge (`checker/contract/`)
  *         ▲                       ▲           │
  *         └───── steering.ts ── pressure.ts ◀─┘
  *
- * One statement runs at a time, each execution on a new connection. So whatever appears in the
- * server's log, temporary storage or goroutines belongs to it. Transactions are rolled back, so the
- * tables never change, and a scenario repeats its execution on an empty database.
+ * Only one statement runs at a time, and each execution uses a new connection. So whatever appears
+ * in the server's log, temporary storage or goroutines belongs to that execution. Transactions are
+ * rolled back, so the tables never change. A *scenario* is the list of steps that repeats one
+ * execution on an empty database.
  *
- * The session's variable sets the quota of most executions. The other sources are used for:
+ * Most executions get their quota from the session variable. The other ways to set a quota are used
+ * as follows:
  *
- * - the global variable, and the hint MEMORY_QUOTA: reads and writes, in whole MiB;
- * - the hint SET_VAR: reads and writes as text, except REPLACE, on a server that applies it;
- * - a binding with that hint: SELECT, UPDATE and DELETE as text, except point gets, on a real
- *   server that applies it.
+ * - The global variable and the hint MEMORY_QUOTA are used for reads and writes, in whole MiB.
+ * - The hint SET_VAR is used for reads and writes that are sent as text, except REPLACE, if the
+ *   server applies that hint.
+ * - A SQL binding with SET_VAR is used for SELECT, UPDATE and DELETE that are sent as text, except
+ *   point gets, if the server is real and applies such a binding.
  *
- * Each statement is also stopped at its first allocations, under 128 bytes to 128 KiB.
+ * Each statement also runs under quotas of 128 bytes to 128 KiB, which stop it at one of its first
+ * allocations.
  *
- * On a real server, in a round with a limited storage, the input of two statements in three is
- * resized until the spill needs just more (`storage-edge.ts`). A round with wide rows has 2,000 of
- * 32 KB, and profiles the heap for each read, write, ANALYZE and long parameter. Other rounds
- * profile only the queries that multiply their rows.
+ * On a real server, some rounds of the search limit the temporary storage. In such a round, the
+ * input of two statements in three is resized until the spill needs slightly more than that limit
+ * (`storage-edge.ts`). A round with wide rows has 2,000 rows of 32 KB, and takes a heap profile for
+ * each read, write, ANALYZE and long parameter. Other rounds take a heap profile only for the
+ * queries that multiply their input rows.
  *
- * On a real server, `operator-turns.ts` selects random statements so that each operator soon has
- * one. They share the time with `rotation.ts`, which takes each variant of the joins, aggregations
- * and sorts in turn.
+ * On a real server, `operator-turns.ts` selects among the random statements so that every operator
+ * is exercised early. Those statements share the time with the statements of `rotation.ts`, which
+ * runs each variant of the joins, aggregations and sorts in turn.
  *
  * On the simulation, a table has up to 12 regions, so that an operator gets its input in several
- * chunks. A statement that has spilled runs again with a storage that is at least one byte too
- * small. There are two more events:
+ * chunks. A statement that has spilled runs again with a temporary storage that is at least one
+ * byte too small. The simulation can also force two events:
  *
- * - Forced spill: at a random allocation, or the next at which that is possible, an operator spills
- *   whatever it holds.
+ * - Forced spill: an operator spills all that it holds at a random allocation, or at the next
+ *   allocation at which it can spill.
  * - Forced cancellation: at a random allocation, also after a spill, the quota drops to the size of
- *   that allocation. From v7.6 the statement stops there; before, it may still spill.
+ *   that allocation. From v7.6 the statement stops at that allocation. In earlier versions it may
+ *   still spill.
  */
 
 import { SECOND_US } from '../../base/time-units.ts';

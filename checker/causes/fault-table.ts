@@ -1,9 +1,10 @@
 /**
  * # Every error needs a cause
  *
- * A simulated error carries its cause (`cluster/checks/causes/`), and `FAULTS_WITH_EFFECT` leads to
- * the fault behind it. A real server shows only a symptom. So `FAULT_TABLE` says what a fault can
- * explain there: which symptom, from where, and for how long afterwards.
+ * A simulated error carries its cause (`cluster/checks/causes/`), and `FAULTS_WITH_EFFECT` maps
+ * that cause to the fault behind it. An error of a real server shows only a symptom. So
+ * `FAULT_TABLE` says for each fault which symptoms it can explain on real servers, from which
+ * nodes, and for how long after its heal.
  *
  *     symptoms.ts ─▶ this file ─▶ fault-periods.ts ─┬─▶ error-causes.ts: every failed request
  *     of an error                 the run's faults  ├─▶ quorum-progress.ts

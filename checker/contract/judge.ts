@@ -1,22 +1,23 @@
 /**
  * # The quota contract
  *
- * Every statement under memory pressure becomes one `ExecutionRecord`, and this file judges it:
+ * The *quota contract* is the set of rules for a statement under memory pressure. Each execution of
+ * such a statement becomes one `ExecutionRecord`, which this file checks against the contract:
  *
  *     the executor (`cases/shared/pressure/`) ─┐
  *     other statements on a real server       ─┼─▶ record ─▶ judge ─▶ violations ─▶ findings
  *     the simulated nodes' own reports        ─┘                                    by signature
  *
- * A crash or an alarm of any real server is a record too, so every failure takes this one path.
- * Those on the left only observe. A record leaves out what its observer could not see, and the
- * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
- * groups the violations. The rules that need a node's memory trackers are in `checker/quota/`,
- * and those of them that a real TiDB shows in `accounting.ts`.
+ * A crash or an alarm of any real server is a record too, so every failure takes this one path. The
+ * sources on the left only observe, and decide nothing. A record leaves out what its observer could
+ * not see, and the judge concludes nothing from an absent field. `contract-checker.ts` counts what
+ * was examined and groups the violations. The rules that need a node's memory trackers are in
+ * `checker/quota/`, and `accounting.ts` has those that can also be checked on a real TiDB.
  *
  * A record carries its *scenario*, the steps that repeat it on an empty database. A bug report
  * prints those steps (`reports/bug-report/repro-steps.ts`), and `extensions/servers/findings/`
- * executes the same list. A wrong result has no stack, so experiments find its operator and trigger
- * (`cases/memory/execute/attributor.ts`).
+ * executes the same list. A wrong result has no stack trace, so experiments find its operator and
+ * trigger (`cases/memory/execute/attributor.ts`).
  */
 
 import { counted } from '../../base/counted.ts';

@@ -1,11 +1,12 @@
 /**
- * The definition of a clean cancellation, for every command and every version of TiDB.
+ * This file defines when a statement that exceeds a memory limit counts as cleanly cancelled, for
+ * every command and every version of TiDB.
  *
  * TiDB stops a statement at a memory limit with a Go panic, which it recovers. Up to v7.5 the value
  * of that panic is a string, so the client receives the generic error 1105: a *session panic*. From
- * v7.6 it is the typed error 8175 or 8176: a *clean cancellation*. Only the type decides, because
- * v6.5.4 and v7.1 already gave the string the wording of the typed errors.
- * Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
+ * v7.6 it is the typed error 8175 or 8176: a *clean cancellation*. The check goes by the type of
+ * the error, not by its message, because v6.5.4 and v7.1 already use the wording of the typed
+ * errors in the string. Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
  */
 
 import { ER } from '../../base/error-codes.ts';

@@ -1,14 +1,14 @@
 /**
  * # The cluster heals itself
  *
- * After the heal, the judge is given snapshots of PD's view, on any target. It takes one rule at a
- * time, because PD balances only healthy regions:
+ * After all faults are healed, this check reads snapshots of PD's view of the cluster, simulated or
+ * real. It waits for one rule at a time, in this order, because PD balances only healthy regions:
  *
  *     operators ─▶ replicas ─▶ peers ─▶ leaders
  *     └─── repairs.ts ────┘    └─ balance.ts ─┘
  *
- * PD may start new work forever, so a rule waits only for what its first snapshot shows. A
- * cluster that has already healed therefore costs one snapshot.
+ * PD may start new work forever, so each rule waits only for the problems that its first snapshot
+ * shows. A cluster that has already healed therefore costs one snapshot.
  */
 
 import { SECOND_US } from '../../base/time-units.ts';

@@ -1,19 +1,21 @@
 /**
- * Transactional isolation, checked as in Elle (Kingsbury and Alvaro, VLDB 2020).
+ * This folder checks transactional isolation as Elle does (Kingsbury and Alvaro, VLDB 2020).
  *
- * Clients append unique values to lists, or write them to registers, and read. A value therefore
- * identifies its writer, and a list reveals all earlier appends. That gives the dependencies:
+ * Clients append unique values to lists, or write them to registers, and read. Each value therefore
+ * identifies the transaction that wrote it, and a read of a list reveals the order of all earlier
+ * appends. From that the checker derives how a transaction b depends on a transaction a:
  *
  *     ww  b wrote the version after a's        wr  b read a version that a wrote
  *     rw  b replaced a version that a read     plus process order and real-time order
  *
  * A cycle of dependencies proves that no serial order exists, and its kinds of edges determine
- * which models it rules out (`models.ts`). Some anomalies need no cycle, such as a read of an
- * aborted write.
+ * which consistency models it rules out (`models.ts`). Some anomalies need no cycle, such as a read
+ * of an aborted write.
  *
  *     history ─▶ transactions ─▶ version order ─▶ graph ─▶ components ─▶ shortest cycles ─▶ report
  *
- * Most list histories have no anomaly, which `replay.ts` proves without building the graph.
+ * Most list-append histories have no anomaly, and `replay.ts` proves that without building the
+ * graph.
  *
  * All but the last two steps take linear time and tens of bytes per access, in typed columns. The
  * checker is sound but not complete: values that were appended and never read have no position in

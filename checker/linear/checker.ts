@@ -1,3 +1,8 @@
+/**
+ * This folder checks linearizability, as Knossos and Porcupine do. Each model specifies one kind of
+ * object, such as a register, and `search.ts` looks for an order of the operations that the model
+ * allows.
+ */
 import { cached } from '../../base/cached.ts';
 import { type Analysis, AnomalyLog } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';

@@ -1,6 +1,7 @@
 /**
- * The contract of a memory quota, checked against the reports of the simulated TiDB nodes on their
- * statements. The clauses that real servers share are decided by `checker/contract/judge.ts`.
+ * Checks that the simulated TiDB nodes enforce memory quotas correctly, from what the nodes report
+ * about each statement. The rules that can also be checked on real servers are decided by
+ * `checker/contract/judge.ts`.
  */
 
 import { counted } from '../../base/counted.ts';

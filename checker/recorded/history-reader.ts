@@ -1,3 +1,8 @@
+/**
+ * This folder parses history files, in the formats of Jepsen, Porcupine and Wavetank. The parser
+ * writes one operation at a time into a reused buffer, the *tape*. Operations are then stored in
+ * typed columns (`operations.ts`), so that none needs its own JavaScript object.
+ */
 import { EventReader, type OperationSink } from './event-reader.ts';
 import { JepsenLog } from './jepsen-log.ts';
 import type { Scalars } from './scalars.ts';

@@ -1,13 +1,14 @@
 /**
  * # A check owns its result
  *
- * A check of a whole run decides its rule, counts what it has seen, and puts its counters into
- * words. Nothing between it and the reader knows its counters:
+ * A *row* is one line of a result below its verdict, such as `money` or `memory`. A check of a
+ * whole run decides its rule, counts what it has seen, and writes the text of its row from those
+ * counters. No code between the check and the report knows what the counters mean:
  *
  *     observe, judge, count ─▶ counters ─▶ added up over the seeds ─▶ describe ─▶ a row, and gaps
  *
- * A row can also stand for the rules that name it, as `money` does for those of the ledger
- * (`row-subject.ts`). `catalogue.ts` lists them all.
+ * A row also shows the violations of the rules that name it, as `money` does for the ledger's rules
+ * (`row-subject.ts`). `catalogue.ts` lists all rows.
  */
 
 import { count } from '../../base/counted.ts';

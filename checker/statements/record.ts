@@ -1,8 +1,9 @@
 /**
  * # One record and one verdict for each statement
  *
- * A built-in statement declares the responses that a correct server can give, and any other is a
- * violation, whatever the client does next. The model is TigerBeetle's `auditor.zig`.
+ * Each statement of a built-in workload declares the responses that a correct server can give. Any
+ * other response is a violation, whatever the client does next. The model is TigerBeetle's
+ * `auditor.zig`.
  *
  *     a case ─▶ recorded-session.ts ─▶ this record ─▶ judge.ts ─▶ ../causes/
  *     declares                                        deviation.ts, error-kinds.ts

@@ -1,4 +1,7 @@
-/** Checks of the simulated cluster's own state at the end of a run. */
+/**
+ * This folder compares the clients' history with the cluster's internal state, the *truth*, which
+ * clients cannot see. This file checks the simulated cluster's own state at the end of a run.
+ */
 import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import { say, txn } from '../../rules/message.ts';

@@ -48,12 +48,12 @@
  * has collected garbage. TiKV has no such refusal; it is Wavetank's own rule. As in TiKV, a large
  * region is garbage-collected only once a tenth of its records may be garbage.
  *
- * Apart from that refusal, the rules above are TiKV's. So are hibernation, log truncation, the
- * tombstones of removed peers, votes for a region that a split has yet to create, and the deadlock
- * detector on the leader of the first region. Two things are simplified. An applied entry is in the
- * engine at once and survives any crash, since the synced Raft log would restore it anyway. And a
- * region gets a resolved timestamp only after its first stale read. Flow control and compaction are
- * not simulated.
+ * Apart from that refusal and the storage engine, the mechanisms above are TiKV's. So are
+ * hibernation, log truncation, the tombstones of removed peers, votes for a region that a split has
+ * yet to create, and the deadlock detector on the leader of the first region. Two things are
+ * simplified. An applied entry is in the engine at once and survives any crash, since the synced
+ * Raft log would restore it anyway. And a region gets a resolved timestamp only after its first
+ * stale read. Flow control and compaction are not simulated.
  */
 export { Engine } from './columns/engine.ts';
 export type {

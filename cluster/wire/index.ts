@@ -1,10 +1,11 @@
 /**
  * # The MySQL protocol
  *
- * Translates between a client's bytes and a session, so that any MySQL client can talk to a
- * simulated cluster. It is synchronous and owns no socket and no clock, so its caller decides when
- * bytes move. `wavetank serve` moves them over TCP. A test moves them between events, so that a run
- * through a real driver has the same trace as a run without one.
+ * This folder translates between a client's bytes and a session, so that any MySQL client can talk
+ * to a simulated cluster. The code is synchronous and owns no socket and no clock, so its caller
+ * decides when bytes move. `wavetank serve` moves the bytes over TCP. A test moves them between two
+ * events of the simulation, so that a run through a real driver has the same trace as a run without
+ * one.
  *
  * ```
  *   bytes ─▶ PacketReader ─▶ WireConnection ─▶ COMMANDS ─▶ Backend (a session)
@@ -12,12 +13,13 @@
  *   bytes ◀─ PacketWriter ◀─ resultPackets ◀────────────────────┘ Reply
  * ```
  *
- * - `packet-reader.ts`, `packet-writer.ts`: frames of at most 16 MiB, numbered.
- * - `byte-reader.ts`, `byte-writer.ts`: integers and strings in the protocol's encodings.
- * - `handshake.ts`, `auth.ts`: greeting, passwords, switching between plugins.
- * - `commands.ts`: one entry per command; `prepared.ts`: the input of EXECUTE.
- * - `column-type.ts`, `responses.ts`, `rows.ts`, `temporal.ts`: the responses.
- * - `backend.ts`: the session, whose promises become replies.
+ * - `packet-reader.ts` and `packet-writer.ts` handle the numbered frames of at most 16 MiB.
+ * - `byte-reader.ts` and `byte-writer.ts` handle integers and strings in the protocol's encodings.
+ * - `handshake.ts` and `auth.ts` send the greeting, check passwords, and switch between
+ *   authentication plugins.
+ * - `commands.ts` has one entry for each command, and `prepared.ts` reads the input of EXECUTE.
+ * - `column-type.ts`, `responses.ts`, `rows.ts` and `temporal.ts` encode the responses.
+ * - `backend.ts` wraps the SQL session, and turns the session's promises into replies.
  *
  * **Back-pressure.** A result is encoded in slices. When the peer's buffer is full, the connection
  * pauses in the middle of a result, and resumes when the buffer has drained.

@@ -1,7 +1,7 @@
 /**
- * `--help` fits on a screen: the commands or flags that most users need, and examples. `--help-all`
- * has all of them, in groups. `overview.ts` and `help-pages.ts` have the content; the flags
- * describe themselves.
+ * `--help` fits on one screen, with examples and only the commands or flags that most users need.
+ * `--help-all` lists all commands or flags, in groups. The text of the pages is in `overview.ts`
+ * and `help-pages.ts`, and each flag is described where it is declared.
  */
 
 import type { Command, Help, Option } from 'commander';

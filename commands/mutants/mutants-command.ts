@@ -1,3 +1,8 @@
+/**
+ * `wavetank mutants` tests the checks themselves. A *mutant* is the simulated cluster with one
+ * seeded defect, and its *recipe* gives the settings and seeds of a run that should detect that
+ * defect. `blind.ts` measures how many defects a soak finds without the recipes.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';

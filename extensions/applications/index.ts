@@ -1,5 +1,6 @@
 /**
- * An application under faults: `import { defineApp, explore } from 'wavetank/app'`.
+ * This extension runs a user's Node application under faults: `import { defineApp, explore } from
+ * 'wavetank/app'`.
  *
  * The application runs unmodified, as the workload of a run. Each instance is a child process,
  * which runs only while the simulator waits for it.
@@ -17,18 +18,22 @@
  * ```
  *
  * The simulator blocks until the child's event loop is empty, so real work such as a file read
- * takes no virtual time. The functions of a definition are closures, so they stay in the test's
- * process, where an `AsyncLocalStorage` selects the same replacements of clocks and sockets. Faults
- * on connections are applied in front of the session, where the true effect of a lost response is
- * known. A status does not show whether a request has worked, so `workload/recovery/` also compares
- * its SQL with that of earlier requests of its kind.
+ * takes no virtual time. A *definition* is the object that a test passes to `defineApp`. Its
+ * functions are closures, so they stay in the test's process, where an `AsyncLocalStorage` gives
+ * them the same simulated clocks and sockets. Connection faults are injected between the
+ * application and its SQL session, where the simulator knows whether a statement with a lost
+ * response has taken effect. An HTTP status does not show whether a request has worked, so
+ * `workload/recovery/` also compares the request's SQL with the SQL of earlier requests of the same
+ * kind.
  *
- * One `node:vm` context for each instance would start faster, but it is no boundary. Node's errors
- * and buffers fail `instanceof`, a patch of `fs` reaches every instance, `require` of an ES module
- * cannot be isolated, ES modules need a flag, and the heap of an ended instance is not freed. Such
- * shared state makes runs differ. A worker thread has no working directory or time zone of its own.
- * Timers are taken over as Node creates them, because `@sinonjs/fake-timers` replaces only the
- * global functions, and so misses `socket.setTimeout` and `AbortSignal.timeout`.
+ * One `node:vm` context for each instance would start faster than a child process, but would not
+ * isolate the instances. In such a context, Node's errors and buffers fail `instanceof`, a patch of
+ * `fs` reaches every instance, `require` of an ES module cannot be isolated, ES modules need a
+ * flag, and the heap of an ended instance is not freed. Such shared state makes runs differ. A
+ * worker thread is no alternative, because it has no working directory or time zone of its own.
+ * Wavetank intercepts each timer when Node creates it. It does not use `@sinonjs/fake-timers`,
+ * because that package replaces only the global functions, and so misses `socket.setTimeout` and
+ * `AbortSignal.timeout`.
  *
  * Only the exports of this file are public.
  */

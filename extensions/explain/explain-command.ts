@@ -1,6 +1,7 @@
 /**
- * Log lines are unwrapped from their collectors, classified, and assigned to statements by
- * connection and time. Only figures and outcomes that the log contains are reported.
+ * `wavetank explain` finds the memory incidents in TiDB's logs. Each line is extracted from the
+ * format of its log collector, classified, and assigned to a statement by connection and time. Only
+ * figures and outcomes that the log contains are reported.
  */
 import { UsageError } from '../../base/usage-error.ts';
 import { fileChunks } from '../../commands/check/history-files.ts';

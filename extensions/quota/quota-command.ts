@@ -1,9 +1,11 @@
 /**
- * A user's query runs on one connection, in one optimistic transaction that is never committed.
- * `script/` reduces a dump or a pasted session to plain statements, and only edits text. `guard/`
- * then admits exactly what will be sent by its tokens, without a grammar, so a mistake in the first
- * step cannot weaken it. Results are streamed into checksums, and `checker/quota/sweep-checks.ts`
- * passes the executions to the judge. Without a target, the same code sweeps a served cluster.
+ * `wavetank quota` runs a user's query under falling memory quotas, which is called a *sweep*. The
+ * query runs on one connection, in one optimistic transaction that is never committed. `script/`
+ * reduces a dump or a pasted session to plain statements, and only edits text. `guard/` then checks
+ * the tokens of exactly the text that will be sent, without a grammar. So a mistake in `script/`
+ * cannot let an unsafe statement through. Results are streamed into checksums, and
+ * `checker/quota/sweep-checks.ts` passes the executions to the judge. Without a target, the same
+ * code runs against a simulated cluster that is served over TCP.
  */
 import { UsageError } from '../../base/usage-error.ts';
 import { Interrupt } from '../../commands/shared/interrupt.ts';

@@ -1,6 +1,7 @@
 /**
  * Connects `cluster/wire/` to TCP, and distributes the connections over the live TiDB nodes as a
- * load balancer would. With `--at` it first repeats a run up to that time, and pauses its clients.
+ * load balancer would. With `--at`, the command first replays a saved run up to that time, and then
+ * pauses the run's own clients.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';

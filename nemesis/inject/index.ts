@@ -1,7 +1,8 @@
 /**
- * How each kind of fault is injected into the simulated cluster, healed and observed. A handler
- * arms a fault by resolving its target. The injector (`inject.ts`) then injects it, verifies the
- * effect, waits, heals it and verifies again.
+ * This folder injects each kind of fault into the simulated cluster, observes its effect, and heals
+ * it. Each kind has a handler, which *arms* a fault by resolving its target. The injector
+ * (`inject.ts`) then injects the fault, verifies that it has taken effect, waits for its duration,
+ * heals it, and verifies that it is gone.
  */
 
 import type { TriggerEvent } from '../../cluster/shared/trigger-event.ts';

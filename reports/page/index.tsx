@@ -1,8 +1,9 @@
 /**
- * The browser side of a run's report. The first screen has the verdict, its cause and the picture
- * that proves it. All views of time follow one cursor (`time/view.ts`), and the panel beside them
- * shows the state at that moment. Commands, checks and settings come last, and on the page of a
- * failure the sections that it does not concern are folded.
+ * This is the code of a run's report that runs in the browser. The first screen shows the verdict,
+ * its cause, and a picture of the evidence. All charts over time share one cursor (`time/view.ts`),
+ * and the panel next to them shows the state of the run at that cursor. Commands, checks and
+ * settings come last. On the page of a failure, the sections that are unrelated to the failure
+ * start collapsed.
  *
  * The page is one file with its data, script and styles. The layout of its views is computed in
  * `../drawing/`, which is tested without a browser.

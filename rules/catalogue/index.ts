@@ -2,14 +2,14 @@
  * # Rules
  *
  * Every rule is declared once, in a file of this folder. A *check* is a group of rules with one
- * verdict: `state.raft` reports `state.raft.disk` and its siblings, and `cluster.invariants` all
- * invariants.
+ * verdict: the check `state.raft` covers `state.raft.disk` and the other rules with that prefix,
+ * and the check `cluster.invariants` covers all invariants.
  *
  *     catalogue/ ─▶ the site that evaluates a rule ─▶ collector.ts ─▶ render.ts
  *     the rule      counts, and a violation as data   the earliest    English
  *
- * A violation (`violation.ts`) stays data until `render.ts`. Code that groups, shrinks or draws
- * failures reads its rule and its evidence, never its wording.
+ * A violation (`violation.ts`) is structured data until `render.ts` turns it into English. Code
+ * that groups, shrinks or draws failures reads a violation's rule and evidence, never its wording.
  */
 import type { RuleDeclaration } from '../rule.ts';
 import { APPLICATION_RULES } from './application.ts';

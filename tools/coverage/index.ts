@@ -3,7 +3,8 @@
  * the first seeds of a soak never take, by area.
  *
  * A branch is an arm of `if` or `?:`, the right side of `&&`, `||` or `??`, a `case`, a `catch`, or
- * the body of a loop or a function. The list leaves out those inside another that is not taken.
+ * the body of a loop or a function. The list leaves out the branches inside a branch that is never
+ * taken.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

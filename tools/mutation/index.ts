@@ -8,13 +8,14 @@
  *
  * - The tool measures commits, not the working tree. A sample of 60 takes about an hour of CPU time
  *   for each commit. Outcomes are saved in `dist/mutation/`, so it resumes after an interrupt.
- * - The seeds are those that fit into the CPU budget without a mutant, in memory and in a new
- *   process. Measure on an idle machine.
- * - A seed is skipped if the mutated code never gave another value in it. A mutant that makes a
- *   seed unknown or endless counts as missed.
+ * - Each mutant gets as many seeds as fit into the CPU budget when they run without a mutant, in
+ *   memory and in a new process. Measure on an idle machine.
+ * - A seed is skipped if the mutated code never produced a different value in that seed. A mutant
+ *   that makes a seed unknown or endless counts as missed.
  *
  * Read the missed mutants: most are harmless, and the rest show a missing rule or a path that seeds
- * rarely take. Improve the soak on one sample, and report a new one.
+ * rarely take. Use one sample of mutants to improve the soak, and report the result of a new
+ * sample.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

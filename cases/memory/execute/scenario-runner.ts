@@ -1,3 +1,8 @@
+/**
+ * This folder executes the scenarios that the memory search generates, and turns each execution
+ * into a record for the checker. After a wrong result, `attributor.ts` runs experiments to find the
+ * operator that has caused it.
+ */
 import { SECOND_US } from '../../../base/time-units.ts';
 import {
   type Accounting,

@@ -1,15 +1,16 @@
 /**
  * # Statements under memory pressure
  *
- * Every one of them is executed here, on any target:
+ * This file executes every statement that runs under memory pressure, on any target:
  *
  *     the verification, the probe, --memory-mix, generated SQL ─▶ case-query.ts ─┐
  *     the search (../memory/execute/), the scripts of its findings               ├─▶ this file
  *     `wavetank quota`                                                           ┘
  *
  * The executor sets the quota, supervises the statement (`supervisor.ts`), and then examines its
- * session. A target only provides the view from outside (`connection.ts`). The outcome is a record
- * for the judge (`checker/contract/judge.ts`). Callers compare results by `result-digest.ts`.
+ * session. Each target supplies only a way to observe the statement from outside (`connection.ts`).
+ * The outcome is a record for the judge (`checker/contract/judge.ts`). Callers compare results by
+ * `result-digest.ts`.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
 import {

@@ -1,13 +1,15 @@
 /**
  * # Reads beside the workload
  *
- * The check of timestamps knows the right result of any read of a case's table. So clients may
- * read more than their workload needs, wherever a defect is likely to show.
+ * The timestamp checker (`checker/timestamps/`) can compute the right result of any read of a
+ * case's table. So clients may add reads that their workload does not need, wherever a defect is
+ * likely to show.
  *
  * - This file remembers the rows that transactions write, and sends a query for some of them.
- * - `queries.ts` draws the query.
- * - `further-reads.ts` is the style that adds such queries to a transaction.
- * - `aimed-reader.ts` sends them during a fault, and again afterwards, by one of `read-ways.ts`.
+ * - `queries.ts` generates that query at random.
+ * - `further-reads.ts` is the transaction style that adds such queries to a transaction.
+ * - `aimed-reader.ts` sends such queries during a fault, and repeats them at the same timestamp
+ *   afterwards. `read-ways.ts` lists the ways in which a session can read at a given timestamp.
  */
 import { ER } from '../../../base/error-codes.ts';
 import type { PossibleResponses, SentTransaction } from '../../../checker/statements/record.ts';

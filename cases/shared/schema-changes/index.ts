@@ -1,15 +1,16 @@
 /**
  * # Online schema changes
  *
- * The client that carries out the fault `schema_change`, on any target:
+ * This client carries out the fault `schema_change`, on the simulation and on real servers:
  *
  *     ALTER TABLE ─▶ clients use it ─▶ the fault ends ─▶ ADMIN CHECK TABLE ─▶ ALTER TABLE back
  *
- * `altered-table.ts` compares the table with its expected definition between these steps.
- * Changes that no case would survive are made to tables of their own (`scratch-tables.ts`).
+ * `altered-table.ts` compares the table with its expected definition between these steps. Changes
+ * that would break every workload are made to separate scratch tables (`scratch-tables.ts`).
  *
- * A job outlives the connection that has submitted it. So after a lost response the client waits
- * until the table has no job (`job-watch.ts`), and repeats its statement.
+ * A DDL job continues even if the connection that has submitted it is lost. So after a lost
+ * response the client waits until the table has no DDL job (`job-watch.ts`), and then repeats its
+ * statement.
  */
 
 import { ER } from '../../../base/error-codes.ts';

@@ -1,14 +1,16 @@
 /**
  * # Transaction styles
  *
- * Applications run the same transaction in many ways, and each takes other code in TiDB. A case
- * writes its statements once. With `--txn-styles`, each transaction draws some of the styles that
- * keep its meaning, so the case's checks apply unchanged.
+ * Applications run the same transaction in many ways, and each way, or *style*, takes a different
+ * code path in TiDB. A case writes its statements only once. With `--txn-styles`, each transaction
+ * uses a random selection of the styles that do not change its meaning, so the case's checks apply
+ * unchanged.
  *
  * - `styled-transaction.ts` sends the statements of such a transaction.
- * - `write-forms.ts` expresses one write by different statements.
- * - `undone-work.ts` adds statements that must leave no trace.
- * - `prepared.ts` and `stale-read.ts` have one style each, and so has `../reads/further-reads.ts`.
+ * - `write-forms.ts` expresses the same write as different SQL statements.
+ * - `undone-work.ts` adds writes that are undone before the commit, and so must have no effect.
+ * - `../statements/prepared.ts`, `../statements/stale-read.ts` and `../reads/further-reads.ts` each
+ *   implement one style.
  */
 import type { Choices } from '../choices.ts';
 import type { SqlRow } from '../workload-table.ts';

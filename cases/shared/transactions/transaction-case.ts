@@ -1,3 +1,7 @@
+/**
+ * This folder is the common base of the small transactional workloads. A workload supplies its
+ * tables and operations (`workload.ts`), and this file runs it as a case.
+ */
 import type { HistoryChecker } from '../../../checker/checker.ts';
 import { FINAL_READER } from '../../../checker/progress.ts';
 import { REJECTIONS } from '../../../checker/statements/error-kinds.ts';

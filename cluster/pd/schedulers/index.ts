@@ -1,12 +1,13 @@
 /**
  * # Schedulers
  *
- * Five schedulers, under their names in PD. Three create churn (`shuffle-leader`, `shuffle-region`,
- * `random-merge`), and two balance the load (`balance-leader`, `balance-region`). Enabled together,
- * they work against each other, which is intended. A scheduler is one function, and one line here.
- * A sixth, `evict-leader`, empties a store of its leaders before a planned restart.
+ * The schedulers have the same names as in PD. Three create churn (`shuffle-leader`,
+ * `shuffle-region`, `random-merge`), and two balance the load (`balance-leader`, `balance-region`).
+ * Enabled together, they work against each other, which is intended. A sixth scheduler,
+ * `evict-leader`, moves all leaders off a store before a planned restart. Each scheduler is one
+ * function, and is registered by one line in this file.
  *
- * Left out: hot regions, labels and placement rules, grant-leader, scatter.
+ * Hot-region scheduling, labels, placement rules, grant-leader and scatter are not simulated.
  */
 
 import type { StoreInfo } from '../inventory/store-info.ts';

@@ -1,10 +1,10 @@
 /**
  * # INFORMATION_SCHEMA
  *
- * Per-node tables also have a `CLUSTER_` form, which collects the rows of every TiDB node that is
- * up and adds an INSTANCE column. TiDB queries the other nodes by gRPC; here their state is read
- * directly, which takes no time and cannot fail. Source: TiDB `infoschema/tables.go`,
- * `executor/infoschema_reader.go`.
+ * A table that describes one node also has a `CLUSTER_` form, which collects the rows of every TiDB
+ * node that is up and adds an INSTANCE column. TiDB queries the other nodes by gRPC; the simulation
+ * reads their state directly, which takes no time and cannot fail. Source: TiDB
+ * `infoschema/tables.go`, `executor/infoschema_reader.go`.
  */
 
 import { PROFILE_NAMES } from '../../shared/profiles.ts';

@@ -1,8 +1,8 @@
 /**
  * # The planner
  *
- * Turns a statement's syntax tree into an operator tree. Tables are joined, filtered, grouped,
- * sorted and projected, and each step is planned on top of the previous one.
+ * The planner turns a statement's syntax tree into an operator tree. Tables are joined, filtered,
+ * grouped, sorted and projected, and each step is planned on top of the previous one.
  *
  * - `scope.ts`: name resolution; `source.ts`: the plan and scope of a part of FROM.
  * - `from.ts`: tables, derived tables and joins, with predicate pushdown. `rewrite.ts` rewrites
@@ -20,13 +20,14 @@
  *
  * Choices use the estimates of `estimate.ts` (row and distinct counts from ANALYZE, or TiDB's
  * pseudo statistics) and TiDB's cost formulas. There are no histograms, so a range has the same
- * selectivity on any column. Rules replace costs where the outcome is nearly always the same: an
- * aggregation is pushed down if it can be, and an order that a key provides is used.
+ * selectivity on any column. Where the costs would nearly always give the same choice, a fixed rule
+ * decides instead: an aggregation is pushed down whenever possible, and a sort is left out whenever
+ * a key provides the order.
  *
  * A plan contains no literal values. Literals and parameters are read at run time, so one plan
- * serves all statements of the same shape. `rewrite.ts` and `semi-join.ts` turn subqueries into
- * joins where they can. Other correlated subqueries run once per row (`Apply`), and uncorrelated
- * ones once before the statement. Not simulated: index merge.
+ * serves all statements that differ only in those values. `rewrite.ts` and `semi-join.ts` turn
+ * subqueries into joins where they can. Other correlated subqueries run once per row (`Apply`), and
+ * uncorrelated ones once before the statement. Not simulated: index merge.
  *
  * ## Plans that differ from those of TiDB
  *

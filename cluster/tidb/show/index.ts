@@ -1,4 +1,7 @@
-/** SHOW and DESC. Each subject produces a temporary table, which LIKE and WHERE then filter. */
+/**
+ * Executes SHOW and DESC. Each kind of SHOW produces a temporary table, which the statement's LIKE
+ * or WHERE clause then filters.
+ */
 
 import { notSimulated } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';

@@ -1,5 +1,5 @@
 /**
- * The SQL front end: parses a statement into a syntax tree.
+ * The SQL front end parses a statement into a syntax tree.
  *
  *     text ──▶ tokenizer ──▶ parser ──▶ tree ──▶ (catalog, planner, executor)
  *       │                      ▲
@@ -12,17 +12,17 @@
  *
  * - `tokenizer.ts` is hand-written because those rules depend on context. `literal-scanner.ts`
  *   reads literals exactly: all 64 bits of a BIGINT, and decimals without rounding.
- * - `precedence.ts` holds the only operator table. The expression parser climbs it, and the tests'
- *   printer (`testing/sql/restore.ts`) uses it too.
+ * - `precedence.ts` holds the only operator table. The expression parser uses it for precedence
+ *   climbing, and the tests' printer (`testing/sql/restore.ts`) uses it too.
  * - `token-reader.ts` consumes tokens from left to right. `parser-*.ts` is the grammar, one family
  *   of statements per file, chained by inheritance: expression, query, ddl, session. `parser.ts` is
  *   the entry point.
  * - `parse-error.ts` formats error 1064 as TiDB does, including its column numbering.
  * - `statement-cache.ts` skips parsing for SQL that differs from earlier SQL only in its literals,
- *   which is all that load generators send.
+ *   as nearly all statements of a load generator do.
  *
- * Not simulated: stored programs, partitions, MATCH AGAINST, and a LIMIT outside parentheses that
- * already contain one. Each fails with error 1235, which names the clause.
+ * Not simulated: stored programs, selecting or altering partitions, MATCH AGAINST, and a LIMIT on a
+ * parenthesized query that has its own LIMIT. Each fails with error 1235, which names the clause.
  */
 export type * from './ast/ast.ts';
 export { type CachedText, StatementCache } from './statement-cache.ts';

@@ -1,3 +1,9 @@
+/**
+ * This folder works out how to start the Node process of an application from the command in its
+ * definition. The command may name a script of `package.json`, the executable of a package, or a
+ * loader of environment variables.
+ */
+
 /** The start of a Node process. */
 export interface NodeCommand {
   /** Node's flags, the entry file, and its arguments. */

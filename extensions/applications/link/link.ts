@@ -1,3 +1,8 @@
+/**
+ * This folder connects the simulator with the child process of an application instance. `link.ts`
+ * carries synchronous calls in both directions, and `membrane.ts` decides whether a value is copied
+ * or passed as a proxy.
+ */
 import { deserialize, serialize } from 'node:v8';
 
 /** A blocking byte stream to the other process. */

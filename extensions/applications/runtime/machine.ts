@@ -1,3 +1,8 @@
+/**
+ * This folder is the simulator's side of a running application: the simulated machine, the
+ * processes of its instances, their event loop and their sockets. `../child/` is the side that runs
+ * inside each real child process.
+ */
 import type { CaseRandom } from '../../../cases/shared/case-definition.ts';
 import type { Profile } from '../../../cluster/shared/profiles.ts';
 import type { SimulatedCluster } from '../../../cluster/surface.ts';

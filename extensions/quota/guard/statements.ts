@@ -1,3 +1,9 @@
+/**
+ * This folder keeps `wavetank quota` from changing a user's data. A query must only read
+ * (`read-only.ts`), a setup statement must stay within Wavetank's own database
+ * (`setup-statement.ts`), and a SET must affect only the session (`assignments.ts`).
+ * `nondeterminism.ts` finds the queries whose result may differ between two correct executions.
+ */
 import { isSymbol, lineFeedsIn, type Token, tokensOf } from './tokens.ts';
 
 export interface TokenizedStatement {

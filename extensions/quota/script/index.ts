@@ -1,7 +1,8 @@
 /**
- * Turns a file as users have it into plain statements: a dump, the output of SHOW CREATE TABLE, or
- * the script of a bug report. Each step edits text and keeps its line numbers. None of them is a
- * guard: `guard/` reads the result again, and judges exactly what the server will receive.
+ * Converts a user's file into plain SQL statements. The file may be a dump, the output of SHOW
+ * CREATE TABLE, or the script of a bug report. Each step edits the text and keeps its line numbers.
+ * No step here is a safety check: `guard/` reads the result again, and checks exactly the text that
+ * the server will receive.
  */
 
 import { stripVTControlCharacters } from 'node:util';

@@ -1,7 +1,8 @@
 /**
- * A real server has no trace to replay, so each of its findings is saved as a SQL script. This
- * folder runs such a script again, measures how often its finding recurs, and reduces it.
- * `replay-findings.ts` and `shrink-findings.ts` are the commands, and `repeater.ts` runs a script.
+ * A run on real servers cannot be replayed from its seed, so each defect that it finds (a
+ * *finding*) is saved as a SQL script. This folder runs such a script again, measures how often the
+ * finding recurs, and shrinks the script. `replay-findings.ts` and `shrink-findings.ts` are the
+ * commands, and `repeater.ts` runs a script.
  */
 
 export { replayFindings } from './replay-findings.ts';

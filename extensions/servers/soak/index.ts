@@ -1,7 +1,8 @@
 /**
- * A soak on real servers. Before the first seed, `restrict-swarm.ts` finds out which faults the
- * servers support. `generate-on-target.ts` then adapts the generated settings of each seed to them,
- * with `local-cluster.ts` and `local-load.ts` for a cluster that Wavetank starts.
+ * This folder adapts a soak to real servers. Before the first seed, `restrict-swarm.ts` finds out
+ * which faults the servers support. `generate-on-target.ts` then adapts the generated settings of
+ * each seed to the servers. For a cluster that Wavetank starts, `local-cluster.ts` and
+ * `local-load.ts` also choose its settings and its load.
  */
 
 export { undoLeftovers } from '../start/existing/undo-journal.ts';

@@ -1,27 +1,31 @@
 /**
- * Replays a failed run with a tap on its traffic. The replay is deterministic, so runs that pass
- * never pay for the recording.
+ * Replays a failed run and records its network traffic. The replay is deterministic, so runs that
+ * pass never pay for the recording.
  *
  *     evidence ─▶ recorder ─▶ statements and requests ─┬▶ audit, follow-wait ─▶ headline
  *                                                      └▶ steps and sequence diagram
  *
- * A run checks a sample of its responses, and the replay checks all: near a cause, and from the
- * start for a symptom. If that finds an earlier violation, it becomes the headline, and is traced
- * in a second replay. So does another violated rule that names a faulty step, if the replay of a
- * symptom finds none. If data was damaged, such a step is only a suspect unless it shares a
- * transaction or a key with the symptom.
+ * A *cause* is a violation that names the faulty step, and a *symptom* is a violation that shows
+ * only an effect. An ordinary run checks only a sample of its responses. The replay checks all
+ * responses near a cause, or all from the start of the run for a symptom. If the replay finds an
+ * earlier violation, that violation becomes the headline of the report, and is traced in a second
+ * replay. If the replay of a symptom finds none, another violated rule that names a faulty step
+ * becomes the headline in the same way. If data was damaged, such a step is reported only as a
+ * suspect, unless it shares a transaction or a key with the symptom.
  *
- * For a client that does not recover, the replay follows its statement, the request that it
- * retries, and the lock holder or leader that this waits for. For a wrong result, it audits TiDB's
- * requests for the operations of the symptom, and of the five minutes before it.
+ * For a client that does not recover, the replay follows the client's statement, the request that
+ * the statement retries, and the lock holder or leader for which that request waits. For a wrong
+ * result, the replay audits the requests that TiDB made for the operations of the symptom, and for
+ * those of the five minutes before.
  *
  * Some symptoms are explained without a replay:
  *
- * - a wrong total of the bank, by the transfers whose update was lost, if they account for the
- *   whole difference;
- * - a wrong total of the ledger, by the first transfer whose entry breaks an account's chain,
- *   unless a scan shows that the query was wrong;
- * - another result under a memory quota, or replicas that differ, by the rows that differ.
+ * - A wrong total of the bank is explained by the transfers whose update was lost, if they account
+ *   for the whole difference.
+ * - A wrong total of the ledger is explained by the first transfer whose entry breaks an account's
+ *   chain, unless a scan shows that the query was wrong.
+ * - A result that changes under a memory quota, or a difference between replicas, is explained by
+ *   the rows that differ.
  */
 
 import type { CaseKind } from '../../../cases/index.ts';

@@ -1,3 +1,8 @@
+/**
+ * This folder generates the settings of a seed in a soak, with one file for each subject, such as
+ * the load, the faults or the memory limits. A setting that the user has given is *pinned*, and
+ * overrides the generated value. `../generate-run.ts` combines the subjects into one run.
+ */
 import { Rng } from '../../../cluster/sim/rng.ts';
 import type { Settings } from '../../settings/settings.ts';
 

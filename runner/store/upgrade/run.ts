@@ -1,6 +1,6 @@
 /**
  * This folder turns the files of older releases into today's data, when they are loaded. No code
- * outside `runner/store/` knows a release.
+ * outside `runner/store/` knows about earlier releases of Wavetank.
  *
  * What a release did not record stays absent, because zero would be a false count:
  *

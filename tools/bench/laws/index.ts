@@ -1,13 +1,13 @@
 /**
- * Tries the six laws of verdicts on whole nights, through the command line. Each project begins
- * with the recipe of one seeded defect. Its later nights are the combinations: they add defects,
- * accept some of the offered entries and change the seed. Some are also shrunk, or killed at a
- * random moment.
+ * Tests the six laws of verdicts (`docs/3-reference/results.md`) on whole nightly soaks, through
+ * the command line. Each test project begins with a night that has one seeded defect. Its later
+ * nights, the *combinations*, add further defects, accept some of the offered `expected-findings`,
+ * and change the seed. Some runs are also shrunk, or killed at a random time.
  *
  *     LAWS_SAMPLE=second LAWS_COMBINATIONS=50 npm run bench -- long-laws
  *
- * After a fix, choose a sample that did not suggest it. A project that breaks a law stays in
- * `dist/laws/`.
+ * After a fix, test with another sample than the one that revealed the problem. A project that
+ * breaks a law stays in `dist/laws/`.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Probes: statements that give one operator its edge cases on purpose. A random query seldom does,
- * because an empty input needs a condition that matches nothing, and an algorithm needs an index.
+ * A probe is a statement that exercises an edge case of one operator on purpose. Random queries
+ * seldom reach such cases: an empty input needs a condition that matches no row, and some
+ * algorithms need a suitable index.
  */
 import {
   isWriteOperator,

@@ -1,7 +1,8 @@
 /**
- * Compiles syntax trees into closures, once per plan, which are then evaluated on the rows of
- * chunks. Every node has a static type. Literals are read by ordinal, so one compiled tree serves
- * all statements of the same shape.
+ * Compiles the syntax tree of an expression into closures, once for each plan. The closures are
+ * then evaluated on the rows of chunks, and each has a static SQL type. A literal is looked up at
+ * run time by its position in the statement, so one compiled expression serves all statements that
+ * differ only in their literals.
  */
 
 import { ER } from '../../../../base/error-codes.ts';

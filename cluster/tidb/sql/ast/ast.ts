@@ -1,13 +1,14 @@
 /**
  * The abstract syntax tree, which every later stage of the SQL layer reads.
  *
- * Plain readonly data tagged by `kind`, so that a `switch` on it is exhaustive and two trees can be
- * compared with deep equality. Names are spelled as written (identifiers ignore case later, in the
- * catalog); keywords and operators appear under one canonical spelling. Optional parts are always
- * present and `undefined`, which keeps each kind of node in one hidden class.
+ * Each node is plain readonly data, tagged by `kind`, so that a `switch` on the kind is exhaustive
+ * and two trees can be compared with deep equality. Names are spelled as written (identifiers
+ * ignore case later, in the catalog); keywords and operators appear under one canonical spelling.
+ * An absent clause is a property with the value `undefined`, so that V8 gives all nodes of a kind
+ * one hidden class.
  *
- * Literals may carry an ordinal: the same tree then serves every text that differs only in those
- * literals (see `statement-cache.ts`).
+ * A literal may carry its position among the literals of the statement. The same tree then serves
+ * every text that differs only in those literals (see `statement-cache.ts`).
  */
 import type { SchemaStatement } from './ast-ddl.ts';
 import type { ColumnReference, Expression, OrderItem } from './ast-expression.ts';

@@ -1,6 +1,7 @@
 /**
- * After the heal, every kind of request that has worked must work again on every instance. Only the
- * definition can generate a request, so the clients continue until each kind has come up.
+ * After all faults are healed, every kind of request that has worked before must work again on
+ * every instance. Only the user's definition can generate requests, and Wavetank cannot ask it for
+ * a particular kind. So the clients continue until each kind has occurred.
  */
 import { cached } from '../../../../base/cached.ts';
 import type { LostConnections } from '../../sql/lost-connections.ts';

@@ -1,4 +1,7 @@
-/** Finds the work that may explain a failed `check` that names no request. */
+/**
+ * When a user's `check` fails without naming a request, this folder finds the requests and the
+ * background work that may have caused the failure.
+ */
 import { cached } from '../../../../base/cached.ts';
 import type { Truth } from '../../../../cluster/inspect/truth.ts';
 import { type Activity, type AppStatement, isWrite } from '../../sql/statement.ts';

@@ -1,4 +1,8 @@
-/** Runs the aimed reads on servers that Wavetank has started. */
+/**
+ * An *aimed read* reads the rows that a fault is affecting, and reads them again at the same
+ * timestamp afterwards. `situations.ts` finds those rows, and this file runs the reads on servers
+ * that Wavetank has started.
+ */
 import { hasFeature } from '../../../../base/releases.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { CaseContext } from '../../../../cases/shared/case.ts';

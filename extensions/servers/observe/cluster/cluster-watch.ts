@@ -1,3 +1,8 @@
+/**
+ * This folder makes sure that a run on real servers tests distributed transactions. It splits the
+ * workload's small tables into several regions, follows those regions through PD, and records
+ * whether each fault has affected any of them.
+ */
 import { SECOND_US } from '../../../../base/time-units.ts';
 import { failureText, ignoreFailure } from '../../../../cases/shared/responses.ts';
 import { ADDED_PREFIX } from '../../../../cases/shared/schema-changes/changes.ts';

@@ -1,3 +1,7 @@
+/**
+ * This folder observes statements under memory pressure on a real TiDB. It combines what the client
+ * saw with the node's log and other evidence, into the records that `checker/contract/` checks.
+ */
 import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { TimedRecord } from '../../../../runner/phases/client-reports.ts';

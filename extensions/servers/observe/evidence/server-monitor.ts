@@ -1,3 +1,7 @@
+/**
+ * This folder reads what a real TiDB reveals about its memory from outside: its goroutines, its
+ * heap profile, its spill files, and the usage that it reports for statements.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../../base/cached.ts';
 import { formatFlags } from '../../../../base/format-command.ts';
