@@ -50,6 +50,8 @@
  * *One-phase commit.* If one prewrite request holds the whole transaction, the store writes the
  * commit records at once, without locks.
  *
+ * This example shows how an async commit of the keys a and b affects concurrent reads:
+ *
  * ```
  *   reads so far:      …  r@20  r@30                 max_ts = 30
  *   prewrite a, b:     lock a min=31, lock b min=31  in-memory locks until they are applied
