@@ -9,6 +9,7 @@ type ReleaseLine = readonly [major: number, minor: number];
 /** The first release with each behaviour, system variable and configuration key, by its source. */
 const SINCE = {
   'typed cancellation': [7, 6],
+  'session trackers': [6, 4],
   'prefer-leader': [6, 6],
   savepoints: [6, 2],
   'paused jobs': [7, 5],
@@ -102,4 +103,9 @@ function isFrom(version: string, first: string): boolean {
 /** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
 export function cancelsWithoutPanic(version: string | undefined): boolean {
   return hasFeature(version, 'typed cancellation');
+}
+
+/** Before v6.4, `MEM` and `DISK` in PROCESSLIST are those of a session's latest statement. */
+export function listsSessionTrackers(version: string | undefined): boolean {
+  return !namesRelease(version) || hasFeature(version, 'session trackers');
 }

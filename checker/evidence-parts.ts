@@ -58,7 +58,7 @@ function changedRows(expected: readonly Row[], observed: readonly Row[]): Differ
 }
 
 /** The difference of two multisets. */
-function without(rows: readonly Row[], others: readonly Row[]): Row[] {
+export function without(rows: readonly Row[], others: readonly Row[]): Row[] {
   const counts = new Map<string, number>();
   for (const row of others) {
     const text = JSON.stringify(row);

@@ -27,9 +27,9 @@ const NOUNS: Readonly<Record<Harm, string>> = {
   'broken rule': 'a broken internal rule',
 };
 
-/** `a leak`, or `data was lost as expected`. */
+/** `a leak`, `a leak that is accepted`, or `data was lost as expected`. */
 export function describeHarm(harm: Harm, isExpected = false): string {
   if (!isExpected) return NOUNS[harm];
-  if (!harmsData(harm)) return `${NOUNS[harm]}, as expected`;
+  if (!harmsData(harm)) return `${NOUNS[harm]} that is accepted`;
   return `data was ${harm === 'lost data' ? 'lost' : 'corrupted'} as expected`;
 }

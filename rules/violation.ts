@@ -53,6 +53,8 @@ export interface Violation extends ViolationIdentity {
   readonly atUs?: number;
   /** Present if `expected-findings` accepts it. */
   readonly isExpected?: true;
+  /** Present if it meets the conditions of a known defect of TiDB, besides its signature. */
+  readonly isKnownDefect?: true;
   /** Present if the replay of the run has traced the first violation to this one. */
   readonly isTraced?: true;
   /** Of damaged data: the signature of another violation by the same transaction. */

@@ -4,7 +4,7 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import { isErrorOf } from '../shared/responses.ts';
 
 test.each([
-  ['[executor:8133]data inconsistency in table: t', true],
+  ['[tikv:8141]assertion failed: key: 74', true],
   ["[kv:1062]Duplicate entry '1' for key 't.PRIMARY'", false],
   ['injected RPC error on recv', false],
 ])('with deferred uniqueness checks, "%s" is an internal error: %s', (inner, isInternal) => {

@@ -11,6 +11,7 @@ import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
+import type { ExecutionRecord } from '../contract/execution.ts';
 import { codeOf } from '../errors/errors.ts';
 import { type Symptom, symptomsOfError } from '../errors/symptoms.ts';
 import { type ErrorKind, errorKindOf } from '../statements/error-kinds.ts';
@@ -43,7 +44,7 @@ const QUOTED_CHARACTERS = 160;
 /** Asks for the cause of every failed request, also of the errors that clients may get. */
 export class ErrorCauses {
   static {
-    guardMethods(ErrorCauses, ({ guard }, error) => guard.caught(error), ['add']);
+    guardMethods(ErrorCauses, ({ guard }, error) => guard.caught(error), ['add', 'explainedBy']);
   }
 
   private readonly guard = new CheckGuard();
@@ -53,6 +54,8 @@ export class ErrorCauses {
   private readonly excused = new Map<string, Excuse & { count: number; firstAtUs: number }>();
   private readonly unexplained = new Map<number, { first: FailedRequest; count: number }>();
   private readonly recent: { failure: FailedRequest; excuse: Excuse }[] = [];
+  private recentUnexplained: FailedRequest[] = [];
+  private ofFindings = 0;
 
   /** @param knowsCauses whether each failure comes with its own cause, if it has one */
   constructor(
@@ -103,6 +106,8 @@ export class ErrorCauses {
   private count(failure: FailedRequest, excuse: Excuse | undefined): void {
     const { error, untilUs } = failure;
     if (excuse && this.recent.push({ failure, excuse }) > 2 * RECENT) this.recent.splice(0, RECENT);
+    if (!excuse && this.recentUnexplained.push(failure) > 2 * RECENT)
+      this.recentUnexplained.splice(0, RECENT);
     const group = excuse
       ? cached(this.excused, `${excuse.fault} ${excuse.symptom}`, () => ({
           ...excuse,
@@ -111,6 +116,28 @@ export class ErrorCauses {
         }))
       : cached(this.unexplained, codeOf(error), () => ({ first: failure, count: 0 }));
     group.count++;
+  }
+
+  /** Takes back the errors of an execution that has a finding, or whose client has disconnected. */
+  explainedBy(record: ExecutionRecord, fromUs: number, untilUs: number): void {
+    const { ending, session, event, crash } = record;
+    const isLost = ending === 'disconnected' || ending === 'hung' || session === 'closed';
+    const losesConnection = isLost || event === 'disconnect' || crash !== undefined;
+    const isOwn = (failure: FailedRequest): boolean =>
+      failure.untilUs >= fromUs &&
+      failure.fromUs <= untilUs &&
+      (failure.error === record.error ||
+        (losesConnection && symptomsOfError(failure.error).includes('lost connection')));
+    const own = this.recentUnexplained.filter(isOwn);
+    this.recentUnexplained = this.recentUnexplained.filter((failure) => !own.includes(failure));
+    this.ofFindings += own.length;
+    for (const failure of own) {
+      const code = codeOf(failure.error);
+      const group = this.unexplained.get(code);
+      if (group === undefined || --group.count === 0) this.unexplained.delete(code);
+      else if (group.first === failure)
+        group.first = this.recentUnexplained.find(({ error }) => codeOf(error) === code) ?? failure;
+    }
   }
 
   summary(): ErrorSummary {
@@ -128,6 +155,7 @@ export class ErrorCauses {
       conflicts,
       limits,
       kills,
+      ...(this.ofFindings > 0 && { ofFindings: this.ofFindings }),
       excused: excused.sort(mostFirst),
       unexplained: unexplained.sort(mostFirst),
     };

@@ -8,6 +8,8 @@ export interface ErrorSummary {
   readonly limits: number;
   /** Those that a client ended with KILL. */
   readonly kills: number;
+  /** Those that a finding reports, or that follow a deliberate disconnect; absent: none. */
+  readonly ofFindings?: number;
   /** Those that a fault explains, the most frequent first. */
   readonly excused: readonly ExcusedErrors[];
   /** The others, by code. */

@@ -30,6 +30,7 @@ test.each<[string, Partial<ExecutionRecord>]>([
   ['a spill that leaves nothing', {}],
   ['a spill that the write buffer has caused', { memoryBytes: 1000, hasWriteBuffer: true }],
   ['a spill that just fits the temporary storage', onServer({ tmpStorageQuotaBytes: MIB })],
+  ['a single write that exceeds the temporary storage', onServer({ tmpStorageQuotaBytes: 1000 })],
   [
     'a spill that is stopped beyond the temporary storage',
     { ...CANCELLED, ...onServer({ tmpStorageQuotaBytes: 1000 }) },
@@ -54,7 +55,10 @@ test.each<[string, Partial<ExecutionRecord>]>([
     'excess memory: spilled although turned off in Sort',
     onServer({ globals: ['tidb_enable_tmp_storage_on_oom = OFF'] }),
   ],
-  ['excess memory: beyond tmp-storage-quota in Sort', onServer({ tmpStorageQuotaBytes: MIB - 1 })],
+  [
+    'excess memory: beyond tmp-storage-quota in Sort',
+    { diskBytes: 3 * MIB, ...onServer({ tmpStorageQuotaBytes: MIB - 1 }) },
+  ],
 ])('the finding "%s" follows from %j', (signature, seen) => {
   expect(signaturesOf(seen)).toEqual([signature]);
 });

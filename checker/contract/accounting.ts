@@ -117,16 +117,25 @@ export function usesLimitedStorage({ accounting, diskBytes, scenario }: Executio
   return accounting !== undefined && isLimited && (diskBytes ?? 0) > 0;
 }
 
+/**
+ * TiDB counts a chunk only once it has written it (`util/chunk/*_in_disk.go`), and a statement that
+ * never reads that spill completes although the write has failed. The chunk was in memory before,
+ * where a row has no header for each value, so it has at most about twice the statement's peak.
+ */
+function failedWriteBytes({ memoryBytes = 0 }: ExecutionRecord): number {
+  return 2 * memoryBytes;
+}
+
 function unenforcedStorageQuota(record: ExecutionRecord): ContractViolation | undefined {
   const { diskBytes = 0, scenario } = record;
   const limitBytes = scenario?.server?.tmpStorageQuotaBytes ?? Number.POSITIVE_INFINITY;
-  if (!hasResult(record) || diskBytes <= limitBytes) return undefined;
+  if (!hasResult(record) || diskBytes <= limitBytes + failedWriteBytes(record)) return undefined;
   return {
     kind: 'excess memory',
     rule: 'quota.tmp-storage',
     symptom: 'beyond tmp-storage-quota',
     suspects: suspectsAmong(record.operators, record.spilledBy),
     expected: `an error once the temporary storage exceeds ${formatSize(limitBytes)}`,
-    observed: `the statement wrote ${formatSize(diskBytes)} to disk, and completed`,
+    observed: `the statement wrote ${formatSize(diskBytes)} to disk, although tmp-storage-quota was ${formatSize(limitBytes)}, and completed`,
   };
 }

@@ -26,10 +26,12 @@ interface AlarmKind {
   readonly harmless?: RegExp;
 }
 
+export const INDEX_ALARM = 'index and table differ';
+
 const ALARMS: readonly AlarmKind[] = [
   {
     // TiDB `util/logutil/consistency`; up to v5.4, `executor/distsql.go` and `point_get.go`.
-    name: 'index and table differ',
+    name: INDEX_ALARM,
     codes: [
       ER.ADMIN_CHECK_TABLE,
       ER.DATA_INCONSISTENT_MISMATCH_COUNT,
@@ -135,12 +137,38 @@ export function alarmOfError(error: string): string | undefined {
   );
 }
 
-export function alarmViolation({
-  alarm,
-  error = '',
-}: Pick<ExecutionRecord, 'alarm' | 'error'>): ContractViolation | undefined {
+/** Whether an error is 8133, with which a read reports an index entry that has no row. */
+export function isLookupError(error: string): boolean {
+  return Number.parseInt(unwrapped(error), 10) === ER.DATA_INCONSISTENT_MISMATCH_COUNT;
+}
+
+/** The table that error 8133 names; undefined for another error. */
+export function tableOfLookupError(error: string): string | undefined {
+  return isLookupError(error) ? /in table: ([^,]+),/.exec(error)?.[1] : undefined;
+}
+
+type Alarmed = Pick<ExecutionRecord, 'alarm' | 'error' | 'isDataConsistent'>;
+
+/** A read can miss a row that is stored correctly, so this is no damage to the data. */
+function wrongLookupError({ alarm, error }: Alarmed): ContractViolation {
+  const reported =
+    error === undefined ? alarm?.description : `the statement failed with error ${error}`;
+  return {
+    kind: 'wrong error',
+    rule: 'servers.no-alarm',
+    symptom: '8133 on consistent data',
+    former: [{ kind: 'inconsistency', symptom: INDEX_ALARM }],
+    expected: 'error 8133 only if an index and its table differ',
+    observed: `${reported}, but the final audit found the table's indexes and replicas consistent`,
+    ...(alarm?.lookup?.stack && { stack: alarm.lookup.stack }),
+  };
+}
+
+export function alarmViolation(record: Alarmed): ContractViolation | undefined {
+  const { alarm, error = '', isDataConsistent } = record;
   const symptom = alarm?.name ?? alarmOfError(error);
   if (symptom === undefined) return undefined;
+  if (isDataConsistent) return wrongLookupError(record);
   const observed = alarm?.description ?? `the server reported inconsistent data: error ${error}`;
   const facts = { rule: 'servers.no-alarm', symptom, observed } as const;
   return alarm?.race === undefined

@@ -7,6 +7,7 @@ import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { usesLimitedStorage } from './accounting.ts';
+import { INDEX_ALARM } from './alarms.ts';
 import {
   type ExecutionRecord,
   hasResult,
@@ -16,6 +17,7 @@ import {
 } from './execution.ts';
 import type { ContractFinding, ContractViolation } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
+import { IndexAlarms } from './index-alarms.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
 import { withKnownDefect } from './known-defects.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
@@ -93,7 +95,8 @@ const ALL_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
 /** The simulation has checks of its own with these names, so only real servers decide them here. */
 const OF_ACCOUNTING: readonly ContractCheck[] = ['quota.audit', 'quota.tmp-storage'];
 
-const NO_PROCESSLIST = 'the tracked memory of no session could be read from PROCESSLIST';
+const NO_PROCESSLIST =
+  'the tracked memory of no session could be read from PROCESSLIST, which has it from v6.4';
 
 export const CONTRACT_CHECKS = ALL_CHECKS.filter((check) => !OF_ACCOUNTING.includes(check));
 
@@ -133,6 +136,7 @@ export class ContractChecker {
   private readonly undecided = new Map<string, string>();
   /** By name. Each counts only if nothing else has shown it, such as a statement with its error. */
   private readonly relayedAlarms = new Map<string, readonly [LoggedAlarm, atUs: number]>();
+  private readonly indexAlarms = new IndexAlarms();
 
   constructor(private readonly expectations: Expectations = {}) {
     this.groups = new FindingGroups(expectations.expectedFindings ?? [], expectations.version);
@@ -157,15 +161,18 @@ export class ContractChecker {
       if (!this.relayedAlarms.has(alarm.name)) this.relayedAlarms.set(alarm.name, [alarm, atUs]);
       return [];
     }
+    this.indexAlarms.add(record, atUs);
     const isAccepted = ({ symptom }: ContractViolation): boolean =>
       this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
+    const named = (violation: ContractViolation): ContractViolation =>
+      this.groups.named(violation, record);
     const judged = judge(
       record,
       (violation) => isAccepted(violation) || this.groups.expects(violation, record),
-    );
+    ).map(named);
     const violations = judged.filter((violation) => !isAccepted(violation));
     const listed = judged.map(signatureOf);
-    for (const violation of violations.length === 0 ? [] : judge(record, () => true))
+    for (const violation of violations.length === 0 ? [] : judge(record, () => true).map(named))
       if (!listed.includes(signatureOf(violation)) && violation.caveat === undefined)
         this.groups.addConsequence(violation);
     for (const check of checks) {
@@ -190,8 +197,24 @@ export class ContractChecker {
   /** After the last record. */
   conclude(): void {
     const known = new Set(this.findings().map(({ parts }) => parts.symptom));
-    for (const [name, [{ description }, atUs]] of this.relayedAlarms)
-      if (!known.has(name)) this.add({ ...UNATTRIBUTED, alarm: { name, description } }, atUs);
+    for (const [name, [alarm, atUs]] of this.relayedAlarms)
+      if (!known.has(name))
+        this.add({ ...UNATTRIBUTED, alarm: { ...alarm, isRelayed: false } }, atUs);
+    this.relayedAlarms.clear();
+  }
+
+  /**
+   * After `conclude`: turns error 8133 into a wrong error, if the data was consistent after all.
+   *
+   * @param consistentTables those whose indexes and replicas the final audit has compared
+   */
+  reviewAlarms(consistentTables: readonly string[]): void {
+    const refuted = this.guard.run(() => this.indexAlarms.takeRefuted(consistentTables)) ?? [];
+    if (refuted.length === 0) return;
+    const signature = signatureOf({ kind: 'inconsistency', symptom: INDEX_ALARM });
+    this.groups.remove(signature);
+    this.firsts.delete(signature);
+    for (const [record, atUs] of refuted) this.add(record, atUs, []);
   }
 
   findings(): readonly ContractFinding[] {

@@ -84,6 +84,8 @@ export interface LoggedAlarm {
   readonly race?: string;
   /** Whether it is only the error of another entry, which a client may have received too. */
   readonly isRelayed?: boolean;
+  /** Of error 8133: the table in which an index entry had no row, and the reader's stack. */
+  readonly lookup?: { readonly table: string; readonly stack?: string };
 }
 
 /** The evidence from outside the connection. */
@@ -157,13 +159,18 @@ export type Circumstance =
   | 'memory limit'
   | 'possible spill'
   | 'partitioned join spill'
-  | 'cancellation';
+  | 'cancellation'
+  | 'lost lock';
 
 /** An execution under pressure, with all that is known about it. */
 export interface ExecutionRecord extends Observation, Aftermath {
   /** Empty for evidence that belongs to no known statement. */
   readonly sql: string;
   readonly alarm?: LoggedAlarm;
+  /** Of error 8133: the final audit has found the indexes and replicas of its table consistent. */
+  readonly isDataConsistent?: true;
+  /** Of error 8133: a fault or a long wait may have cost its transaction a lock. */
+  readonly mayHaveLostLock?: true;
   /** Of a leak that was decided later: those of the execution that left it. */
   readonly circumstances?: readonly Circumstance[];
   /** Of a statement of the workload: the schema changes that its transaction has met. */
@@ -176,11 +183,15 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly referenceRows?: number;
   /** How its result differs, where more is known than the numbers of rows. */
   readonly difference?: string;
+  /** Examples of its wrong rows, as a clause. */
+  readonly differingValues?: string;
   readonly attribution?: Attribution;
   /** The second event that reached it while it ran. */
   readonly event?: SecondEvent;
   /** The rows of its transaction after an error, compared with those before the statement. */
   readonly contents?: 'unchanged' | 'changed';
+  /** Of an unusable session: its next statement, and the error of that. */
+  readonly nextFailure?: { readonly sql: string; readonly error: string };
   /** Of a hung statement: the stacks of its goroutines, that of the connection first. */
   readonly blocked?: readonly string[];
   /** Of a hung statement that is not blocked: the stack of the operator that keeps running. */

@@ -9,10 +9,21 @@ import {
   worstFirst,
 } from './finding.ts';
 import { isMarginalExcess } from './judge.ts';
-import { acceptableDefects, isNamed, signaturesOfSameDefect } from './known-defects.ts';
+import {
+  acceptableDefects,
+  isNamed,
+  knownUnclosedInput,
+  signaturesOfSameDefect,
+} from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql, withSavedRows } from './scenario.ts';
-import { folderNameOf, signatureOf, sufficientParts, sufficientSignatures } from './signature.ts';
+import {
+  folderNameOf,
+  formerParts,
+  signatureOf,
+  sufficientParts,
+  sufficientSignatures,
+} from './signature.ts';
 import type { TidbDefect } from './tidb-defects.ts';
 
 interface Example {
@@ -47,6 +58,8 @@ export class FindingGroups {
   private readonly groups = new Map<string, Group>();
   private readonly cleanAlone = new Map<string, number>();
   private readonly consequences = new Set<string>();
+  /** For the signature of a leak, that of a larger one which had the same workers too. */
+  private readonly includedIn = new Map<string, string>();
   private readonly expectedNames: ReadonlySet<string>;
 
   /** @param expected signatures, or the names of their folders */
@@ -55,6 +68,24 @@ export class FindingGroups {
     private readonly version?: string,
   ) {
     this.expectedNames = new Set(expected.map(folderNameOf));
+  }
+
+  /**
+   * Many defects leave the same stacks. A leak or a hang that an expected name or a known defect
+   * explains gets that name, so that it neither hides the others nor is counted with them.
+   */
+  named(violation: ContractViolation, record: ExecutionRecord): ContractViolation {
+    const { kind, stack } = violation;
+    const hasStacks = (kind === 'leak' || kind === 'hang') && stack !== undefined;
+    if (!hasStacks || this.isExpected(signatureOf(violation))) return violation;
+    const { operators = [], spilledBy = [] } = record;
+    const name =
+      formerParts(violation).find((parts) => this.isExpected(signatureOf(parts))) ??
+      knownUnclosedInput(violation, this.exampleOf(violation, record), [
+        ...operators,
+        ...spilledBy,
+      ]);
+    return name === undefined ? violation : { ...violation, suspects: [], includes: [], ...name };
   }
 
   add(violation: ContractViolation, record: ExecutionRecord, atUs: number): void {
@@ -72,12 +103,19 @@ export class FindingGroups {
     }));
     const hits = group.latest.record.sql === record.sql ? group.latest.hits + 1 : 1;
     group.count++;
+    for (const symptom of this.isExpected(signature) ? [] : (violation.includes ?? []))
+      cached(this.includedIn, signatureOf({ kind: violation.kind, symptom }), () => signature);
     group.latest = { ...first, hits };
     // Two known defects may share a signature, and each execution needs only one of them.
     group.defects = group.defects.filter(
       (defect) => defects.includes(defect) || (isKnown && isNamed(signature, defect)),
     );
     if (isEasier(group.latest, group.best)) group.best = group.latest;
+  }
+
+  /** Forgets the executions of a signature that later evidence has refuted. */
+  remove(signature: string): void {
+    this.groups.delete(signature);
   }
 
   /** Whether the configuration accepts a violation, whatever else the run finds. */
@@ -106,7 +144,13 @@ export class FindingGroups {
 
   /** The signature under which a violation is reported. */
   resolve(violation: ContractViolation): string {
-    return this.known(violation) ?? this.knownOfOneSuspect(violation) ?? signatureOf(violation);
+    const known = this.known(violation) ?? this.knownOfOneSuspect(violation);
+    return known ?? this.largestLeakWith(signatureOf(violation));
+  }
+
+  private largestLeakWith(signature: string): string {
+    const larger = this.includedIn.get(signature);
+    return larger === undefined ? signature : this.largestLeakWith(larger);
   }
 
   /** New ones before expected ones, and then the worst first. */
@@ -190,11 +234,7 @@ export class FindingGroups {
   }
 
   private expectedNameOf(violation: ContractViolation): string | undefined {
-    const { kind, former } = violation;
-    const names = [
-      ...sufficientSignatures(violation),
-      ...(former ? [signatureOf({ kind, ...former })] : []),
-    ];
+    const names = [...sufficientSignatures(violation), ...formerParts(violation).map(signatureOf)];
     return names.find((signature) => this.isExpected(signature));
   }
 
@@ -212,8 +252,10 @@ export class FindingGroups {
     const own = groups.find(({ best }) => signatureOf(best.violation) === signature);
     const { violation, record } = (own ?? (groups[0] as Group)).best;
     const alsoSeenAs = groups
-      .filter((group) => group !== own && (group.best.violation.suspects?.length ?? 0) > 1)
-      .map(({ best }) => signatureOf(best.violation));
+      .filter((group) => group !== own)
+      .map(({ best }) => best.violation)
+      .filter((one) => (one.suspects?.length ?? 0) > 1 || this.includedIn.has(signatureOf(one)))
+      .map(signatureOf);
     return {
       signature,
       parts: partsNamed(signature, violation),
@@ -230,9 +272,9 @@ export class FindingGroups {
 
 /** The parts of a signature that `resolve` has chosen for a violation. */
 function partsNamed(signature: string, violation: ContractViolation): SignatureParts {
-  const { kind, former, suspects = [] } = violation;
+  const { suspects = [] } = violation;
   const alone = suspects.map((operator) => ({ ...violation, suspects: [operator] }));
-  return [violation, ...alone, ...(former ? [{ kind, ...former }] : [])]
+  return [violation, ...alone, ...formerParts(violation)]
     .flatMap(sufficientParts)
     .find((parts) => signatureOf(parts) === signature) as SignatureParts;
 }
@@ -249,7 +291,7 @@ type ExampleFields = Omit<
 /** The parts of a finding that describe one execution. */
 export function exampleOf(violation: ContractViolation, record: ExecutionRecord): ExampleFields {
   const { kind, rule, expected, observed, stack } = violation;
-  const { sql, quotaBytes, plan, scenario, schemaChanges = [] } = record;
+  const { sql, quotaBytes, diskBytes, plan, scenario, schemaChanges = [] } = record;
   const isBesideJob = schemaChanges.length > 0;
   return {
     kind,
@@ -259,6 +301,7 @@ export function exampleOf(violation: ContractViolation, record: ExecutionRecord)
     sql,
     quotaBytes,
     circumstances: circumstancesOf(record),
+    ...(diskBytes && { spilledBytes: diskBytes }),
     ...(plan && { plan }),
     ...(stack && { stack }),
     // A script cannot hold a job in its schema state, and would show nothing without it.
@@ -280,7 +323,7 @@ function difficultiesOf({ violation, record, hits, isKnown }: Example): number[]
     Number(isKnown),
     Number(scenario === undefined),
     // The log has the same alarm as the client's error, but without its statement.
-    Number(violation.kind === 'inconsistency' && sql === ''),
+    Number(violation.rule === 'servers.no-alarm' && sql === ''),
     Number(violation.kind === 'excess memory' && isMarginalExcess(record)),
     -Math.min(hits, RELIABLE_HITS - 1),
     Number(scenario !== undefined && !isPlainSql(scenario)),

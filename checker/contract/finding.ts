@@ -18,11 +18,18 @@ export type ContractRule =
   | 'servers.stayed-up'
   | 'servers.no-alarm';
 
+/** The parts of another signature of a violation. Without a kind, it has the violation's. */
+export type FormerName = Pick<SignatureParts, 'symptom' | 'suspects'> & {
+  readonly kind?: FindingKind;
+};
+
 /** One way in which an execution broke the contract, or a server failed. */
 export interface ContractViolation extends SignatureParts {
   readonly rule: ContractRule;
-  /** Another name of the same cause, which users' lists of expected findings may have. */
-  readonly former?: Pick<ContractViolation, 'symptom' | 'suspects'>;
+  /** Other names of the same cause, which stored findings and `expected-findings` may have. */
+  readonly former?: readonly FormerName[];
+  /** Of a leak: the symptoms that its other workers have once its reader has ended by itself. */
+  readonly includes?: readonly string[];
   readonly expected: string;
   /** A clause that can stand alone. */
   readonly observed: string;
@@ -40,7 +47,7 @@ export interface ContractFinding {
   readonly signature: string;
   /** The parts of that signature. */
   readonly parts: SignatureParts;
-  /** Signatures with several suspects that count for it; absent if there are none. */
+  /** Signatures with several suspects, or of smaller leaks, that count for it. */
   readonly alsoSeenAs?: readonly string[];
   /** The name of its folder in `findings/`. */
   readonly name: string;
@@ -64,6 +71,8 @@ export interface ContractFinding {
   readonly quotaBytes: number;
   /** What has happened to it, as far as known defects depend on that. */
   readonly circumstances?: readonly Circumstance[];
+  /** Its peak usage of temporary storage in bytes; absent if it is not known to have spilled. */
+  readonly spilledBytes?: number;
   /** Its plan, as EXPLAIN prints it. */
   readonly plan?: string;
   /** The stacks of the panic, the goroutines or the allocation. */

@@ -18,17 +18,7 @@ const PANIC_FRAME = /^(?:runtime\.gopanic|panic)$/;
 
 const BLOCKED_HEADER = /^goroutine .*\[(?!running)/;
 
-/**
- * The workers of readers, projections and joins, which remain whenever their parent is not closed.
- */
-const PASSIVE =
-  /^created by .*(?:store\/copr|ProjectionExec|IndexLookUp|IndexMergeReader)|\)\.(?:getNewJoinResult|getProbeSideResource|waitJoinWorkers)/m;
-
-export function isPassiveWorker(stack: string): boolean {
-  return PASSIVE.test(stack);
-}
-
-const CALLS_OPERATOR = /internal\/exec\.(?:Next|Close)$/m;
+export const CALLS_OPERATOR = /internal\/exec\.(?:Next|Close)$/m;
 
 export function callsOperator(stack: string): boolean {
   return CALLS_OPERATOR.test(stack);
@@ -45,35 +35,6 @@ export function fromOperator(stack: string): string {
   const isOfExecutor = (frame: string): boolean => /^executor\b/.test(tidbFrames(frame)[0] ?? '');
   const first = caller > 0 ? caller - 1 : frames.findLastIndex(isOfExecutor);
   return first < 0 ? '' : [header, ...frames.slice(first)].join('\n');
-}
-
-/**
- * The stack of a hung statement that shows the cause: that of an operator that cannot close, or
- * else of the lowest one that waits. Those above it only wait for their input.
- *
- * @param stacks the connection's first
- */
-export function hungStack(stacks: readonly string[]): string | undefined {
-  const ofOperators = stacks.filter(callsOperator);
-  const isLowest = (stack: string): boolean =>
-    !ofOperators.some((other) => other !== stack && fetchesInputFor(other, stack));
-  return stacks.find(closesOperator) ?? ofOperators.find(isLowest) ?? stacks[0];
-}
-
-function closesOperator(stack: string): boolean {
-  return tidbFrames(stack).includes('executor/internal/exec.Close');
-}
-
-/** Whether a worker was started by the kind of operator in which another goroutine waits. */
-function fetchesInputFor(worker: string, waiting: string): boolean {
-  const operator = /\(\*\w+Exec(?:utor)?\)/.exec(waiting)?.[0];
-  const origin = worker.split(CALLS_OPERATOR).at(-1) ?? '';
-  return operator !== undefined && origin.includes(operator);
-}
-
-/** Whether a goroutine waits for the workers of a coprocessor request. */
-export function waitsForReader(stack: string): boolean {
-  return tidbFrames(stack)[0]?.endsWith('(*copIterator).recvFromRespCh') === true;
 }
 
 /** Whether an allocation is a parameter of a prepared statement, as it arrives or once decoded. */

@@ -156,3 +156,15 @@ describe('the findings of a run', () => {
     ]);
   });
 });
+
+test.each([MIB / 2, MIB, 4 * MIB])(
+  'one chunk of wide rows may exceed a quota of %i',
+  (quotaBytes) => {
+    const rulesAt = (memoryBytes: number): string[] =>
+      judge({ ...SPILLED, enforcement: 'cancels', quotaBytes, memoryBytes }).map(
+        ({ rule }) => rule,
+      );
+    expect(rulesAt(quotaBytes + 8 * MIB)).toEqual([]);
+    expect(rulesAt(quotaBytes + 9 * MIB)).toEqual(['quota.enforced']);
+  },
+);

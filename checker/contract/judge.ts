@@ -27,16 +27,16 @@ import { codeOf, isRuntimeError, quotaEnding } from '../errors/errors.ts';
 import { isClusterError, symptomsOfError } from '../errors/symptoms.ts';
 import { accountingViolations } from './accounting.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
+import {
+  closesOperator,
+  hungStack,
+  stuckFrames,
+  unclosedOwners,
+  waitsForReader,
+} from './blocked-goroutines.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractViolation, type IsExpected, PARTIAL_WRITE, worstFirst } from './finding.ts';
-import {
-  hungStack,
-  isPassiveWorker,
-  keepsParameter,
-  tidbFrames,
-  topFrame,
-  waitsForReader,
-} from './go-stack.ts';
+import { keepsParameter, tidbFrames, topFrame } from './go-stack.ts';
 import { chunkWritersAmong, holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
 import {
   closesConnection,
@@ -47,11 +47,10 @@ import {
   panicViolation,
 } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
-import { DIFFERENT_ROWS, MISSING_ROWS, symptomOfText } from './signature.ts';
+import { DIFFERENT_ROWS, GOROUTINES, MISSING_ROWS, symptomOfText } from './signature.ts';
 import { triggersOf } from './triggers.ts';
 
 const MIB = 2 ** 20;
-const EXECUTOR = /^executor\b/;
 
 /**
  * The violations of an execution, worst first. What may follow from a panic is not listed again,
@@ -91,13 +90,19 @@ function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[
   return suspectsAmong(operators, spilledBy);
 }
 
-function wrongResult(record: ExecutionRecord): ContractViolation | undefined {
-  const { result, rows = 0, referenceRows = 0, resultCaveat, attribution } = record;
-  if (result !== 'different' && result !== 'approximate') return undefined;
-  const difference =
+function differenceOf(record: ExecutionRecord): string {
+  const { rows = 0, referenceRows = 0, difference, differingValues } = record;
+  const counts =
     rows === referenceRows
       ? `the same number of rows (${rows}), with other values`
       : `${counted(rows, 'row')} instead of ${counted(referenceRows, 'row')}`;
+  return [difference ?? counts, differingValues].filter(Boolean).join('; ');
+}
+
+function wrongResult(record: ExecutionRecord): ContractViolation | undefined {
+  const { result, rows = 0, referenceRows = 0, resultCaveat, attribution } = record;
+  if (result !== 'different' && result !== 'approximate') return undefined;
+  const difference = differenceOf(record);
   const facts = { kind: 'wrong result', rule: 'quota.same-answer' } as const;
   if (record.scenario?.referenceSql !== undefined) {
     return {
@@ -116,9 +121,9 @@ function wrongResult(record: ExecutionRecord): ContractViolation | undefined {
     symptom: symptomOf(attribution?.losesRows ?? rows < referenceRows),
     suspects,
     triggers: triggersOf(record, suspects),
-    ...(suspects.every((name) => former.suspects.includes(name)) && { former }),
+    ...(suspects.every((name) => former.suspects.includes(name)) && { former: [former] }),
     expected: 'the same result as with ample memory, or an error',
-    observed: `the statement returned a different result: ${record.difference ?? difference}`,
+    observed: `the statement returned a different result: ${difference}`,
     caveat: resultCaveat,
   };
 }
@@ -166,11 +171,13 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractVio
   }
   if (excuse?.symptom === 'lost connection' || event === 'disconnect') return undefined;
   if (session === 'unusable') {
+    const { nextFailure: next } = record;
+    const second = next ? `: ${next.sql} returned error ${next.error}` : '';
     return {
       ...facts,
       symptom: 'next statement failed',
       expected: 'the session is usable after the statement',
-      observed: 'the next statement of the session failed, although it had ample memory',
+      observed: `the next statement of the session failed, although it had ample memory${second}`,
     };
   }
   if (hasPanicked || (ending !== 'disconnected' && session !== 'closed')) return undefined;
@@ -204,13 +211,15 @@ function hang(record: ExecutionRecord): ContractViolation | undefined {
   const withoutStack = { symptom: 'KILL has no effect', suspects: suspectsOf(record) };
   const loop = topFrame(spinning ?? '');
   if (spinning !== undefined && loop !== undefined)
-    return { ...facts, symptom: loop, stack: spinning, former: withoutStack };
+    return { ...facts, symptom: loop, stack: spinning, former: [withoutStack] };
   const frame = topFrame(hungStack(blocked) ?? '');
-  const ofConnection = topFrame(blocked[0] ?? '');
+  const outer = [blocked[0], blocked.find(closesOperator)].flatMap(
+    (one) => topFrame(one ?? '') ?? [],
+  );
   return {
     ...facts,
     ...(frame === undefined ? withoutStack : { symptom: frame, stack: blocked.join('\n\n') }),
-    ...(ofConnection !== undefined && { former: { symptom: ofConnection } }),
+    former: outer.map((symptom) => ({ symptom })),
   };
 }
 
@@ -241,7 +250,7 @@ function stall(record: ExecutionRecord): ContractViolation | undefined {
     const reader = blocked.find(waitsForReader);
     if (reader === undefined) return stalled;
     const symptom = `${facts.symptom} at ${topFrame(reader)}`;
-    return { ...stalled, symptom, suspects: [], former: { symptom: facts.symptom, suspects } };
+    return { ...stalled, symptom, suspects: [], former: [{ symptom: facts.symptom, suspects }] };
   }
   if ((idleSeconds ?? seconds) <= MAX_IDLE_SECONDS) return undefined;
   if (idleSeconds === undefined)
@@ -265,7 +274,7 @@ function leaks(record: ExecutionRecord): ContractViolation[] {
       kind: 'leak',
       rule: 'quota.no-leak.files',
       ...all,
-      ...(record.leaksOnlyChunks && { suspects: chunkWritersAmong(all.suspects), former: all }),
+      ...(record.leaksOnlyChunks && { suspects: chunkWritersAmong(all.suspects), former: [all] }),
       expected: 'no temporary file remains after the statement',
       observed: `the statement leaked ${counted(leakedFiles, 'temporary file')}`,
     });
@@ -279,30 +288,46 @@ function leaks(record: ExecutionRecord): ContractViolation[] {
       observed: `the statement left ${counted(record.leakedWorkers, 'coprocessor worker')} running`,
     });
   }
-  if (stacks.length > 0) {
-    const stuck = stacks.find((stack) => !isPassiveWorker(stack));
-    violations.push({
-      kind: 'leak',
-      rule: 'quota.no-leak.goroutines',
-      symptom: stuck === undefined ? 'goroutines' : `goroutines at ${topFrame(stuck, EXECUTOR)}`,
-      ...(stuck === undefined && { suspects: suspectsOf(record) }),
-      expected: 'no goroutine of the statement remains after its connection has closed',
-      observed: 'the statement left goroutines that stay blocked',
-      stack: stacks.join('\n\n'),
-    });
+  return stacks.length > 0 ? [...violations, leakedGoroutines(record, stacks)] : violations;
+}
+
+/** The stacks do not show which operator has left its input open, so they name only that input. */
+function leakedGoroutines(record: ExecutionRecord, stacks: readonly string[]): ContractViolation {
+  const facts = {
+    kind: 'leak',
+    rule: 'quota.no-leak.goroutines',
+    expected: 'no goroutine of the statement remains after its connection has closed',
+    stack: stacks.join('\n\n'),
+  } as const;
+  const frames = stuckFrames(stacks);
+  const byFrame = frames.map((frame) => ({ symptom: `${GOROUTINES} at ${frame}` }));
+  const [owner, ...above] = unclosedOwners(stacks);
+  if (owner === undefined) {
+    const observed = `the statement left goroutines that stay blocked in ${frames[0] ?? 'TiDB'}`;
+    return { ...facts, symptom: byFrame[0]?.symptom ?? GOROUTINES, former: byFrame, observed };
   }
-  return violations;
+  const suspects = suspectsOf(record);
+  const byPlan = [suspects, ...suspects.map((operator) => [operator])];
+  return {
+    ...facts,
+    symptom: `${GOROUTINES} of ${owner}`,
+    former: [...byPlan.map((names) => ({ symptom: GOROUTINES, suspects: names })), ...byFrame],
+    includes: [
+      ...above.map((one) => `${GOROUTINES} of ${one}`),
+      ...byFrame.map((one) => one.symptom),
+    ],
+    observed: `the statement never closed a part of its plan: the workers of ${owner} stay blocked`,
+  };
 }
 
 /**
- * On a real v8.5.0, under quotas of 1 MiB and more, a statement that completed held at most 1.45
- * times its quota, and at most 7 MiB more than it. A smaller quota may be less than one chunk of
- * rows, so only the second figure applies. The factor also allows for one response just below the
- * quota, together with the somewhat larger copy that an operator makes of it. A cancelled statement
- * has no such bound: its peak includes all responses that were in flight.
+ * Operators allocate whole chunks, so one chunk of wide rows may exceed any quota. On a real
+ * v8.5.0, a statement that completed held at most 7 MiB more than its quota. The factor allows for
+ * one response just below the quota, together with the somewhat larger copy that an operator makes
+ * of it. A cancelled statement has no such bound: its peak includes all responses in flight.
  */
 function allowedPeak({ quotaBytes, shieldedBytes = 0 }: ExecutionRecord): number {
-  return shieldedBytes + (quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB);
+  return shieldedBytes + Math.max(quotaBytes + 8 * MIB, 2.25 * quotaBytes + MIB);
 }
 
 export function isFarAboveQuota(record: ExecutionRecord): boolean {
@@ -324,7 +349,7 @@ function unenforcedQuota(record: ExecutionRecord): ContractViolation | undefined
     rule: 'quota.enforced',
     symptom: 'not cancelled',
     suspects: spillActionsAmong(record.operators, record.spilledBy),
-    former: { symptom: 'not cancelled', suspects: suspectsOf(record) },
+    former: [{ symptom: 'not cancelled', suspects: suspectsOf(record) }],
     expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(record))}`,
     observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
     caveat: record.peakCaveat,
@@ -382,7 +407,7 @@ function wrongError(record: ExecutionRecord): ContractViolation | undefined {
     rule: 'quota.clean-cancel',
     // Go's contexts have two errors, and the code that lets one through lets both.
     symptom: symptomOfText(error.replace('context deadline exceeded', 'context canceled')),
-    former: { symptom: symptomOfText(error) },
+    former: [{ symptom: symptomOfText(error) }],
     expected: `a result, or the error of a memory limit${code ? `, or ${code} for the ${event}` : ''}`,
     observed: `the statement failed with error ${error}`,
     caveat: errorCaveat,

@@ -1,8 +1,9 @@
 /** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
 
 import { fixOf, isAffected } from '../../base/releases.ts';
+import type { SignatureParts } from '../../rules/identity.ts';
 import { type ContractFinding, KNOWN_DEFECTS, worstFirst } from './finding.ts';
-import { withAnyTriggers } from './signature.ts';
+import { GOROUTINES, withAnyTriggers } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
 
@@ -38,8 +39,9 @@ export function withKnownDefect({
   return { ...finding, knownDefect: { description, ...optional } };
 }
 
+/** Every operator that leaves its input open has the same stacks, so they prove no regression. */
 function regressionOf(finding: ContractFinding): string | undefined {
-  for (const defect of defectsLike(finding)) {
+  for (const defect of defectsLike(finding).filter(({ leavesInputOpen }) => !leavesInputOpen)) {
     const fix = fixOf(finding.version, defect);
     if (fix !== undefined) return `regression of issue ${defect.issue}, fixed in ${fix}`;
   }
@@ -64,6 +66,19 @@ export function acceptableDefects(example: DefectExample): TidbDefect[] {
     (defect) =>
       !defect.corruptsData && isAffected(example.version, defect) && hasNeeds(example, defect),
   );
+}
+
+/** The signature of the known defect that explains the workers of an unclosed input, if any. */
+export function knownUnclosedInput(
+  { kind, symptom }: SignatureParts,
+  example: DefectExample,
+  operators: readonly string[],
+): SignatureParts | undefined {
+  if (!symptom.startsWith(`${GOROUTINES} of `)) return undefined;
+  const operator = acceptableDefects(example)
+    .flatMap(({ leavesInputOpen }) => leavesInputOpen ?? [])
+    .find((name) => operators.includes(name));
+  return operator === undefined ? undefined : { kind, symptom: GOROUTINES, suspects: [operator] };
 }
 
 /**

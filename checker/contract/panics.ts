@@ -40,7 +40,7 @@ export function panicViolation({
     // Any step of the planner may be the one that exceeds the quota.
     const isOfPrepare = isIntendedPanic(value) && stack.includes('(*PrepareExec).Next');
     return isOfPrepare
-      ? { ...violation, symptom: CANCELLED_PREPARE, former: { symptom } }
+      ? { ...violation, symptom: CANCELLED_PREPARE, former: [{ symptom }] }
       : violation;
   }
   // Some recover sites log only the stack.
@@ -49,7 +49,9 @@ export function panicViolation({
   if (isCancellation) return undefined;
   const violation = { ...facts, kind: 'worker panic', observed: `${message}${quoted}` } as const;
   const closer = value.includes('close of closed channel') ? repeatedCloser(stack) : undefined;
-  return closer === undefined ? violation : { ...violation, symptom: closer, former: { symptom } };
+  return closer === undefined
+    ? violation
+    : { ...violation, symptom: closer, former: [{ symptom }] };
 }
 
 /**
@@ -119,7 +121,7 @@ function crashSymptom({
   const text = symptomOfText(value || message);
   if (place === undefined) return { symptom: text };
   const withoutKeys = symptomOfText(value.replaceAll(/\b[\dA-F]{8,}\b/gi, 'N'));
-  return { symptom: `${place} ${withoutKeys}`, former: { symptom: text } };
+  return { symptom: `${place} ${withoutKeys}`, former: [{ symptom: text }] };
 }
 
 /** A quota error without the advice and the connection id that follow its first sentence. */

@@ -9,6 +9,8 @@ import type { ContractViolation } from './finding.ts';
 export const MISSING_ROWS = 'missing rows';
 export const DIFFERENT_ROWS = 'different rows';
 
+export const GOROUTINES = 'goroutines';
+
 /** The rows that an operator loses may reach the client as other values of an outer one. */
 const ROW_SYMPTOMS: readonly string[] = [MISSING_ROWS, DIFFERENT_ROWS];
 
@@ -62,11 +64,18 @@ export function hasSymptomOf(
   violation: SignatureParts & Pick<ContractViolation, 'former'>,
   parts: SignatureParts,
 ): boolean {
-  const { kind, symptom, former } = violation;
-  const symptoms = ROW_SYMPTOMS.includes(symptom)
-    ? ROW_SYMPTOMS
-    : [symptom, former?.symptom ?? symptom];
-  return kind === parts.kind && symptoms.includes(parts.symptom);
+  const isOfRows = [violation, parts].every(({ symptom }) => ROW_SYMPTOMS.includes(symptom));
+  return [violation, ...formerParts(violation)].some(
+    ({ kind, symptom }) => kind === parts.kind && (isOfRows || symptom === parts.symptom),
+  );
+}
+
+/** The other signatures of a violation. */
+export function formerParts({
+  kind,
+  former = [],
+}: Pick<ContractViolation, 'kind' | 'former'>): SignatureParts[] {
+  return former.map((name) => ({ kind, ...name }));
 }
 
 const NAME_CHARACTERS = 100;

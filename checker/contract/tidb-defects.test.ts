@@ -57,8 +57,6 @@ const HOOK = stackOf('session.(*session).SetMemoryFootprintChangeHook.func1');
 
 test.each<[number, string, string, Seen]>([
   [32624, 'v7.5.7', 'v7.6.0', { ending: 'panicked', error: '1105 Out Of Memory Quota!' }],
-  [58004, 'v7.5.6', 'v7.5.7', leakIn('HashAgg')],
-  [58004, 'v8.1.2', 'v8.5.1', leakIn('HashAgg')],
   [59655, 'v8.5.1', 'v8.5.2', SORT_HANG],
   [61749, 'v8.5.2', 'v8.5.3', CONCAT],
   [63216, 'v8.5.3', 'v8.5.4', SORT_FILES],
@@ -71,6 +69,16 @@ test.each<[number, string, string, Seen]>([
   expect(JSON.stringify(checks)).toContain(regression);
   expect(findingsLines(findings).join()).toContain(regression);
   expect(failsOnlyForKnownDefects({ findings, checks })).toBe(false);
+});
+
+test.each([
+  ['v7.5.6', 'v7.5.7'],
+  ['v8.1.2', 'v8.5.1'],
+])('issue 58004 is accepted on %s, but its stacks prove no regression on %s', (before, fixed) => {
+  expect(isAccepted(before, leakIn('HashAgg'))).toBe(true);
+  const [finding] = resultOn(fixed, leakIn('HashAgg')).findings;
+  expect(finding).toMatchObject({ isExpected: false });
+  expect(finding?.regression).toBeUndefined();
 });
 
 test.each([
@@ -133,6 +141,26 @@ test.each<[string, Seen, Seen]>([
     'error 1105 of a join needs a memory limit',
     { error: '1105 context canceled', plan: 'IndexHashJoin', ...BREACH },
     NO_BREACH,
+  ],
+  [
+    "the error of an index hash join's worker needs a cancellation",
+    {
+      error: '1105 indexHashJoinInnerWorker.doJoinUnordered failed',
+      plan: 'IndexHashJoin',
+      ...BREACH,
+    },
+    NO_BREACH,
+  ],
+  [
+    'the breach that a sort lets pass needs another operator that holds rows',
+    {
+      ending: 'spilled',
+      enforcement: 'cancels',
+      memoryBytes: 20 * MIB,
+      operators: ['Sort'],
+      plan: 'MergeJoin_7  9.00  root\n└─Sort_9(Build)  9.00  root',
+    },
+    { plan: 'Sort_9  9.00  root\n└─HashAgg_3  9.00  cop[tikv]' },
   ],
   [
     'the lost rows of a variance need a spill',

@@ -18,6 +18,8 @@ export interface TidbDefect extends KnownDefect, AffectedReleases {
   readonly script?: string;
   /** Present if nobody has looked for a public report. */
   readonly isNotSearched?: true;
+  /** The operator that does not close its input. Only the plan tells such leaks apart. */
+  readonly leavesInputOpen?: string;
   readonly needs?: DefectNeeds;
 }
 
@@ -40,6 +42,10 @@ export const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPRO
 /** A plan does not say which side is the outer one, so only a hint rules that out. */
 const MAY_PROBE_OUTER_SIDE =
   /^(?!SELECT \/\*\+ HASH_JOIN_BUILD\(t\)(?!.* JOIN .* JOIN ).* (?:t LEFT|u RIGHT) JOIN )/;
+
+/** A sort in TiDB, and a second operator there that holds rows. */
+const SORT_BESIDE_HOLDER =
+  /^(?=[\s\S]*Sort\S* +\S+ +root)(?:[\s\S]*?(?:Sort|TopN|HashAgg|Join|CTE_|Apply)\S* +\S+ +root){2}/;
 
 export const CORRUPTING_UPSERT: TidbDefect = {
   signatures: ['worker panic: types.MyDecimal.Round'],
@@ -334,6 +340,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     signatures: ['leak: goroutines in HashAgg'],
     description: 'A cancelled aggregation leaves the goroutines and files of its input.',
     script: 'aggregation-leaks.sql',
+    leavesInputOpen: 'HashAgg',
     issue: 58004,
     fixedIn: ['v7.5.7', 'v8.5.1'],
     needs: { circumstance: 'cancellation' },
@@ -342,6 +349,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     signatures: ['leak: goroutines in TopN'],
     description: 'A cancelled TopN leaves the goroutines of its input.',
     script: 'topn-leaks.sql',
+    leavesInputOpen: 'TopN',
     needs: { circumstance: 'cancellation' },
   },
   {
@@ -385,6 +393,16 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { plan: /TopN\S* +\S+ +root[\s\S]*TopN\S* +\S+ +root/ },
   },
   {
+    signatures: [
+      'excess memory: not cancelled in Sort',
+      'excess memory: not cancelled in RowContainer',
+    ],
+    description:
+      'A parallel sort that holds a tenth of the quota answers every breach with a request to spill, even if it will never spill again. So others in its statement grow far above the quota (v8.5.3; the cause is from the source).',
+    since: 'v8.0.0',
+    needs: { plan: SORT_BESIDE_HOLDER },
+  },
+  {
     signatures: ['excess memory: untracked in Window'],
     description: 'A window keeps its partition outside the quota.',
     script: 'window-untracked.sql',
@@ -413,6 +431,27 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
       'An index hash join or index merge join that exceeds its quota can give error 1105 instead of 8175 (v8.5.3 on TiKV).',
     isNotSearched: true,
     needs: { plan: /Index(?:Hash|Merge)Join/, isKilled: false, circumstance: 'memory limit' },
+  },
+  {
+    signatures: [
+      'wrong error: 1105 indexHashJoinInnerWorker.doJoinUnordered failed',
+      'wrong error: 1105 indexHashJoinInnerWorker.doJoinInOrder failed',
+    ],
+    description:
+      'A worker of a cancelled index hash join that waits for a free chunk replaces the error of the cancellation with its own (v8.5.3; the cause is from the source).',
+    issue: 23897,
+    remark: 'it has the same message',
+    needs: { plan: /IndexHashJoin/, circumstance: 'cancellation' },
+  },
+  {
+    signatures: ['wrong error: 8133 on consistent data'],
+    description:
+      'A locking point get that has lost the lock of its index key reports a row that was deleted meanwhile as an inconsistency (v8.5.3 on TiKV).',
+    isNotSearched: true,
+    needs: {
+      stack: /\(\*PointGetExecutor\)\.Next[\s\S]*\(\*ExecStmt\)\.handlePessimistic/,
+      circumstance: 'lost lock',
+    },
   },
   {
     signatures: ['wrong error: killing the query closed its connection'],

@@ -7,7 +7,7 @@ import {
   isBreaching,
   wroteToDisk,
 } from '../contract/execution.ts';
-import type { ContractFinding } from '../contract/finding.ts';
+import type { ContractFinding, ContractViolation } from '../contract/finding.ts';
 import { judge } from '../contract/judge.ts';
 import { MEMORY_OPERATORS } from '../contract/operators.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
@@ -31,6 +31,8 @@ export class RunContract extends ContractChecker {
   readonly breaches: QuotaBreach[] = [];
   /** Whether a breach has ended in a session panic. */
   hasPanicked = false;
+  /** Learns of each execution whose error a finding or its own disconnect explains. */
+  onExplained: ((record: ExecutionRecord, fromUs: number, untilUs: number) => void) | undefined;
   private hasDegraded = false;
   /** Executions that completed in memory, although they needed far more than their quota. */
   private unaffected = 0;
@@ -42,6 +44,8 @@ export class RunContract extends ContractChecker {
 
   private take(record: ExecutionRecord, fromUs: number, untilUs: number): void {
     const violations = this.add(record, untilUs);
+    const isExplained = record.event === 'disconnect' || violations.some(explainsError);
+    if (isExplained) this.onExplained?.(record, fromUs, untilUs);
     this.matrix.add(record, violations, untilUs);
     this.hasDegraded ||= hasDegraded(record);
     if (isUnaffected(record)) this.unaffected++;
@@ -87,6 +91,10 @@ export class RunContract extends ContractChecker {
       notExamined: sources === undefined ? [] : notExamined(sources),
     };
   }
+}
+
+function explainsError({ kind }: ContractViolation): boolean {
+  return kind !== 'leak' && kind !== 'excess memory' && kind !== 'wrong result';
 }
 
 function outcomeOf({ ending }: ExecutionRecord): QuotaBreach['outcome'] {

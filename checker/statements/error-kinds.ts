@@ -1,7 +1,7 @@
 /** The one classification of the errors that a client can receive. */
 import { ER, LOCK_RETRY_LIMIT } from '../../base/error-codes.ts';
 import { sqlStateOf } from '../../base/sql-states.ts';
-import { alarmOfError } from '../contract/alarms.ts';
+import { alarmOfError, isLookupError } from '../contract/alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding, unwrapped } from '../errors/errors.ts';
 import { symptomsOfError } from '../errors/symptoms.ts';
 
@@ -23,6 +23,7 @@ export type ErrorKind =
   | 'wrong operand'
   // A defect of the server, whatever the statement was.
   | 'alarm'
+  | 'missing row'
   | 'panic'
   | 'internal'
   // None of those.
@@ -84,7 +85,7 @@ export function errorKindOf(
   sqlState: string = sqlStateOf(codeOf(error)),
 ): ErrorKind {
   if (quotaEnding(error, false)) return 'memory limit';
-  if (alarmOfError(error)) return 'alarm';
+  if (alarmOfError(error)) return isLookupError(error) ? 'missing row' : 'alarm';
   const kind = KIND_OF_CODE.get(codeOf(error));
   if (kind !== undefined) return kind;
   if (error.endsWith(LOCK_RETRY_LIMIT.message)) return 'lock conflict';
@@ -112,7 +113,10 @@ export const OF_STATEMENT: readonly ErrorKind[] = [
   'wrong operand',
 ];
 
-/** A panic is one too, but the quota contract reports it. */
+/**
+ * A panic is one too, but the quota contract reports it. So it does a missing row (error 8133),
+ * of which only the final audit can tell whether the data is corrupt.
+ */
 export const SERVER_DEFECTS: readonly ErrorKind[] = ['alarm', 'internal'];
 
 /** Neither load nor a fault causes these, so a correct statement gets only those it declares. */

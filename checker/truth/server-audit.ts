@@ -112,6 +112,16 @@ const REPLICA_CHECK = defineCheck(
   },
 );
 
+/** The tables that agree with their indexes, and have one checksum on all stores. */
+export function consistentTables({ indexChecks, stores, failure }: ServerAudit): string[] {
+  if (failure !== undefined || typeof stores === 'string') return [];
+  const hasOneChecksum = (table: string): boolean => {
+    const checksums = new Set(stores.map((store) => store.checksums.get(table)));
+    return checksums.size === 1 && !checksums.has(undefined);
+  };
+  return indexChecks.flatMap(({ table, error }) => (!error && hasOneChecksum(table) ? table : []));
+}
+
 export const SERVER_AUDIT_CHECKS: readonly Check<ServerAudit>[] = [
   LOCK_CHECK,
   INDEX_CHECK,

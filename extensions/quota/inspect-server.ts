@@ -60,7 +60,7 @@ export async function inspectTarget(
       await openEvidence({ connect, own: servers.own?.(0), named: opened, index: 0 }),
     );
     const reports = new ClientReports({ nowUs: () => performance.now() * 1000, nodes: () => [] });
-    const observer = new NodeObserver({ name: undefined, reports, connect }, monitor);
+    const observer = new NodeObserver({ name: undefined, version, reports, connect }, monitor);
     observer.isSerial = true;
     const nondeterminism = await applyGuards(session, file, database);
     const settings = await readSettings(session);

@@ -57,7 +57,7 @@ test('the search between two quotas finds the spill that returns wrong values', 
 
 test('the seeded defect mem.cancelTooLate violates quota.enforced', async () => {
   const { flags } = await server(['mem.cancelTooLate']);
-  const sql = 'SELECT COUNT(DISTINCT REPEAT(device, 30)) FROM visit';
+  const sql = 'SELECT COUNT(DISTINCT REPEAT(device, 125)) FROM visit';
   expect((await sweep(sql, ...flags, '--rounds=1', '--no-remedies')).invalid).toEqual([
     'quota.enforced',
   ]);

@@ -27,8 +27,8 @@ export function serverNeedOf({ scenario }: ContractFinding): string | undefined 
 }
 
 /** Why its steps do not repeat it on an empty database, as a sentence; undefined if they do. */
-export function missingPartOf({ scenario, kind, sql }: ContractFinding): string | undefined {
-  if (scenario === undefined && kind === 'inconsistency' && sql !== '')
+export function missingPartOf({ scenario, rule, sql }: ContractFinding): string | undefined {
+  if (scenario === undefined && rule === 'servers.no-alarm' && sql !== '')
     return 'No script is known: the error may need other clients, a fault or a schema change.';
   if (scenario === undefined)
     return 'No script is known: its statement is unknown, it met a schema change, or its tables are too large.';
@@ -77,6 +77,9 @@ export function whereToLook({ rule, kind, stack }: ContractFinding): string | un
       'session, read its MEM and DISK in information_schema.PROCESSLIST.'
     );
   }
+  if (rule === 'quota.audit.tree') return 'Read the column `memory` of its output.';
+  if (rule === 'quota.tmp-storage' || rule === 'quota.no-leak.spill')
+    return 'Afterwards, read its MAX_DISK in information_schema.statements_summary.';
   if (kind === 'data race') return 'Build the server with -race, and read its standard error.';
   if (kind === 'excess memory') {
     return stack

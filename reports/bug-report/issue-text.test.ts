@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { exampleOf } from '../../checker/contract/finding-groups.ts';
+import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { upgradedFinding } from '../../runner/store/upgrade/finding.ts';
 import { textsOf } from './finding-texts.ts';
@@ -50,13 +53,15 @@ test("a bug report follows TiDB's template, with rate, plan, stack and settings"
   );
 });
 
-test('the title names the trigger, and the report the public issue of a known defect', () => {
+test('the title is short, and the report names the trigger and the issue of a known defect', () => {
   const sql = "select var_pop(a), 'join' from t group by b";
   const steps = { protocol: 'cursor', server: { tmpStorageQuotaBytes: 9 } } as const;
   const knownDefect = { description: 'It hangs.', issue: 7 };
-  expect(issueText(finding(steps, { sql, knownDefect }), ORIGIN).split('\n\n', 2)).toEqual([
-    '## hang: sortexec.SortExec.Close, on SELECT with VAR_POP and GROUP BY, read through a cursor, with a small temporary storage, under a quota of 4.0 KiB',
+  expect(issueText(finding(steps, { sql, knownDefect }), ORIGIN).split('\n\n', 4)).toEqual([
+    '## hang: sortexec.SortExec.Close, on SELECT with VAR_POP and GROUP BY',
     'Reported before: https://github.com/pingcap/tidb/issues/7',
+    '### 1. Minimal reproduce step (Required)',
+    'The trigger is: SELECT with VAR_POP and GROUP BY, read through a cursor, with a small temporary storage, under a quota of 4.0 KiB.',
   ]);
   expect(triggerOf(finding({}, { sql: '' }))).toBeUndefined();
 });
@@ -136,4 +141,31 @@ test('a simulated run is repeated by `replay`, and a simulated sweep by its own 
   const sweep = { ...run, isSweep: true, command: 'npx wavetank quota q.sql' } as const;
   expect(reproScript(finding(), run)).toContain('This repeats it: npx wavetank replay run\n');
   expect(reproScript(finding(), sweep)).toContain(`This repeats it: ${sweep.command}\n`);
+});
+
+test.each<[string, Partial<ExecutionRecord>, RegExp]>([
+  [
+    'the second error, and no panic',
+    { session: 'unusable', nextFailure: { sql: 'SELECT 2', error: '8175 cancelled' } },
+    /^## unusable session: next statement failed, on SELECT\n.*SELECT 2 returned error 8175/s,
+  ],
+  [
+    'the differing values and the spill',
+    { result: 'different', differingValues: 'sum was 6 instead of 5' },
+    /other values; sum was 6 instead of 5.*had spilled 9.0 KiB/s,
+  ],
+  [
+    'the limit of the storage, and where to read its usage',
+    {
+      accounting: {},
+      scenario: finding({ server: { tmpStorageQuotaBytes: 1024 } }).scenario as Scenario,
+    },
+    /MAX_DISK.*wrote 9.0 KiB to disk, although tmp-storage-quota was 1.0 KiB/s,
+  ],
+])('a bug report has the fact that decides: %s', (_, seen, fact) => {
+  const usage = { quotaBytes: 1024, memoryBytes: 1024, diskBytes: 9216 };
+  const record: ExecutionRecord = { sql: 'SELECT 1', ending: 'spilled', ...usage, ...seen };
+  const [violation = expect.unreachable()] = judge(record);
+  const found = finding({}, { ...exampleOf(violation, record), parts: violation });
+  expect(issueText(found, ORIGIN)).toMatch(fact);
 });

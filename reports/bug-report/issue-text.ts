@@ -1,3 +1,4 @@
+import { formatSize } from '../../base/size.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { oneLine } from '../terminal/terminal.ts';
@@ -13,17 +14,19 @@ import {
 import { clientCommand, PROGRAM_COMMAND, PROGRAM_FILE, repeatCommand } from './repro-commands.ts';
 import { programCodeOf } from './repro-program.ts';
 import { statementsOf } from './repro-script.ts';
-import { titleOf } from './trigger.ts';
+import { titleOf, triggerOf } from './trigger.ts';
 
 /** `issue.md`: a finding in the four parts of TiDB's template for bug reports. */
 export function issueText(finding: ContractFinding, origin: FindingOrigin): string {
-  const { expected, observed, plan, stack } = finding;
+  const { expected, observed, plan, stack, spilledBytes } = finding;
+  const trigger = triggerOf(finding);
   const missing = missingPartOf(finding);
   const parts = [
     `## ${oneLine(titleOf(finding)).replaceAll(/[<[`*@]/g, '\\$&')}`,
     describeIssue(finding.knownDefect),
     finding.regression && `${asSentence(finding.regression)}.`,
     '### 1. Minimal reproduce step (Required)',
+    trigger && `The trigger is: ${trigger}.`,
     serverNeedOf(finding),
     ...stepParts(finding),
     missing && `${missing} This Wavetank command repeats it:`,
@@ -33,6 +36,7 @@ export function issueText(finding: ContractFinding, origin: FindingOrigin): stri
     `${asSentence(expected)}.`,
     '### 3. What did you see instead (Required)',
     fenced(observed),
+    spilledBytes && `The statement had spilled ${formatSize(spilledBytes)} to disk.`,
     `${asSentence(describeRate(finding))}.`,
     plan && `Plan:\n\n${fenced(plan)}`,
     stack && `Stack:\n\n${fenced(stack)}`,

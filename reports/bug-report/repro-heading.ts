@@ -2,7 +2,7 @@ import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { oneLine } from '../terminal/terminal.ts';
 import { describeIssue, describeRate } from './finding-words.ts';
-import { titleOf } from './trigger.ts';
+import { signatureWithTrigger } from './trigger.ts';
 
 /** The comments above a script or a program, each on one line. */
 export function headingOf(
@@ -12,7 +12,7 @@ export function headingOf(
   whereToLook?: string,
 ): string[] {
   const lines = [
-    titleOf(finding),
+    signatureWithTrigger(finding),
     `${origin.version}: ${describeRate(finding)}`,
     describeIssue(finding.knownDefect),
     ...howToRun,

@@ -61,8 +61,23 @@ const EVENTS: Readonly<Partial<Record<SecondEvent, string>>> = {
   'forced cancellation': 'cancelled at an allocation',
 };
 
-/** The signature, and what triggers it. */
+/** A longer title is cut off in a list of issues. */
+export const TITLE_CHARACTERS = 100;
+
+/** The signature, with as much of its statement as fits. */
 export function titleOf(finding: ContractFinding): string {
+  const { sql, rule, parts } = finding;
+  // These have the kind `session panic`, because they cost the session too, but nothing panicked.
+  const isOfSession = rule === 'quota.clean-cancel' && parts.kind === 'session panic';
+  const name = isOfSession ? `unusable session: ${parts.symptom}` : signatureOfScript(finding);
+  const statement = describeStatement(sql);
+  const endings = sql === '' ? [] : [statement, statement.split(' ')[0]];
+  const titles = endings.map((ending) => `${name}, on ${ending}`);
+  return titles.find(({ length }) => length <= TITLE_CHARACTERS) ?? name;
+}
+
+/** The signature, and all that triggers it. */
+export function signatureWithTrigger(finding: ContractFinding): string {
   const trigger = triggerOf(finding);
   const signature = signatureOfScript(finding);
   return trigger === undefined ? signature : `${signature}, on ${trigger}`;

@@ -41,3 +41,23 @@ test('a later mismatch on a real TiDB gets a bug report of its own, with its scr
   expect(violationIssues(simulated)).toHaveLength(1);
   expect(violationIssues(real)[1]).toMatch(/^## A result differs from the model.*SELECT 7;/s);
 });
+
+test('a report has a short title, and states the overlap of a read and a commit', () => {
+  const { servers } = SAMPLE_WRONG_READ;
+  const sent = (sql: string, fromMs: number, untilMs: number) =>
+    [{ sql, fromUs: 1000 * fromMs, untilUs: 1000 * untilMs, outcome: 'ok', result: 'ok' }] as const;
+  const statements = [sent('SELECT 1', 20, 30), sent('COMMIT', 10, 25), sent('COMMIT', 1, 2)];
+  const transactions = servers.transactions.map((one, at) => ({
+    ...one,
+    statements: statements[at] ?? [],
+  }));
+  const check = {
+    ...WRONG_READ,
+    cause: `a read (${SAMPLE_READ_TS}) missed a committed row: ${'and so on '.repeat(40)}`,
+    evidence: { ...SAMPLE_WRONG_READ, servers: { ...servers, transactions } },
+  };
+  const [issue] = violationIssues({ ...sampleReport({ verdict: 'invalid' }), checks: [check] });
+  expect(issue).toMatch(/^## A read missed a committed row\n\nA read \(\d+\) missed/);
+  expect(issue).toMatch(/write 111 \(COMMIT, \S+010 to \S+025\) overlapped read 120 \(SELECT, /);
+  expect(issue).toMatch(/cas 37 .* ended before read 120 began/);
+});

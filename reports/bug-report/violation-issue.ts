@@ -1,12 +1,13 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { Evidence } from '../../rules/evidence.ts';
-import type { ServerEvidence } from '../../rules/server-evidence.ts';
+import type { ServerEvidence, ServerStatement } from '../../rules/server-evidence.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
 import { faultsAround } from '../wording/plan-outcome.ts';
 import { type EvidenceTable, evidenceTables, sqlLine } from '../wording/server-evidence.ts';
 import { asSentence } from '../wording/wording.ts';
 import { fenced } from './issue-text.ts';
+import { TITLE_CHARACTERS } from './trigger.ts';
 
 interface ReportedViolation extends Pick<Headline, 'sentence' | 'rule'> {
   readonly evidence: Evidence;
@@ -48,9 +49,11 @@ function issueOf(violation: ReportedViolation, report: RunReport): string {
   const { summary, contract } = report;
   const { expected, observed, servers, script = [] } = violation.evidence;
   const versions = [contract?.origin.build, ...(summary.servers?.versions ?? [summary.profile])];
+  const sentence = withoutLinks(asSentence(violation.sentence));
+  const title = titleIn(sentence);
   const parts = [
-    // GitHub would turn the number of an operation into a link to an issue.
-    `## ${asSentence(violation.sentence).replaceAll('#', '')}`,
+    `## ${title}`,
+    title !== sentence && `${sentence}.`,
     '### 1. Minimal reproduce step (Required)',
     'This Wavetank command found it. It depends on timing, so it may take several runs:',
     fenced(report.replayCommand, 'sh'),
@@ -62,6 +65,7 @@ function issueOf(violation: ReportedViolation, report: RunReport): string {
     fenced(expected),
     '### 3. What did you see instead (Required)',
     fenced(observed),
+    ...(servers ? timingsOf(servers).map(withoutLinks) : []),
     servers && fenced(evidenceTables(servers).map(tableText).join('\n\n')),
     '### 4. What is your TiDB version? (Required)',
     fenced(versions.filter(Boolean).join('\n')),
@@ -69,13 +73,50 @@ function issueOf(violation: ReportedViolation, report: RunReport): string {
   return `${parts.filter(Boolean).join('\n\n')}\n`;
 }
 
+/** GitHub would turn the number of an operation into a link to an issue. */
+function withoutLinks(text: string): string {
+  return text.replaceAll('#', '');
+}
+
+/** The leading clauses of a sentence that fit a title, without its remarks in parentheses. */
+function titleIn(sentence: string): string {
+  if (sentence.length <= TITLE_CHARACTERS) return sentence;
+  const text = sentence.replaceAll(/ \([^()]*\)/g, '');
+  if (text.length <= TITLE_CHARACTERS) return text;
+  const start = text.slice(0, TITLE_CHARACTERS - 1);
+  return /^(.{20,})[,:;] /s.exec(start)?.[1] ?? `${start.replace(/ \S*$/, '')}…`;
+}
+
+/** How the commit of each other transaction relates in time to the first, such as a wrong read. */
+function timingsOf({ transactions: [first, ...others] }: ServerEvidence): string[] {
+  const [earliest] = first?.statements ?? [];
+  if (first === undefined || earliest === undefined) return [];
+  return others.flatMap(({ name, statements }) => {
+    const last = statements.at(-1);
+    if (last === undefined) return [];
+    const subject = `The last statement of ${name} (${periodOf(last)})`;
+    const overlapped = first.statements.filter(
+      ({ fromUs, untilUs }) => fromUs < last.untilUs && last.fromUs < untilUs,
+    );
+    if (overlapped.length > 0)
+      return `${subject} overlapped ${first.name} (${overlapped.map(periodOf).join('; ')}).`;
+    return last.untilUs <= earliest.fromUs
+      ? `${subject} ended before ${first.name} began, at ${clockMs(earliest.fromUs)}.`
+      : `${subject} was sent after ${first.name} began, at ${clockMs(earliest.fromUs)}.`;
+  });
+}
+
+function periodOf({ sql, fromUs, untilUs }: ServerStatement): string {
+  return `${/^\w*/.exec(sqlLine(sql))?.[0]}, ${clockMs(fromUs)} to ${clockMs(untilUs)}`;
+}
+
 function statementsOf({ transactions }: ServerEvidence): string {
   return transactions
     .flatMap(({ name, statements }) => statements.map((statement) => ({ name, ...statement })))
     .sort((a, b) => a.fromUs - b.fromUs)
     .map(
-      ({ name, fromUs, sql, result }) =>
-        `/* ${clockMs(fromUs)} ${name} */ ${sqlLine(sql)}; -- ${result}`,
+      ({ name, fromUs, untilUs, sql, result }) =>
+        `/* ${clockMs(fromUs)} to ${clockMs(untilUs)} ${name} */ ${sqlLine(sql)}; -- ${result}`,
     )
     .join('\n');
 }

@@ -20,10 +20,12 @@ export function compareFailures(a: FailuresOfResult, b: FailuresOfResult): Compa
   const [inA, inB, failingInB] = [seenIn(a), seenIn(b), seenIn({ ...b, expected: [] })];
   const hasCause = (known: Seen, { violations: [cause] }: Failure): boolean =>
     cause !== undefined && known.mayIncludeCause(cause);
+  // Another defect can have the signature of a known one, so accepting that has not shown it.
+  const unknownInA = seenIn({ ...a, expected: a.expected.filter((one) => !one.isKnownDefect) });
+  const wasSeen = ({ violations }: Failure): boolean =>
+    (violations[0]?.isKnownDefect ? inA : unknownInA).mayInclude(violations);
   const all = [
-    ...b.failures.map((one) =>
-      compared(one, inA.mayInclude(one.violations) ? 'remains' : 'appeared'),
-    ),
+    ...b.failures.map((one) => compared(one, wasSeen(one) ? 'remains' : 'appeared')),
     ...a.failures
       .filter((one) => !hasCause(failingInB, one))
       .map((one) => compared(one, hasCause(inB, one) ? 'remains' : 'disappeared')),

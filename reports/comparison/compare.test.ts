@@ -210,8 +210,19 @@ describe('failures', () => {
       'worker disappeared',
     ]);
     expect(describeComparison(comparison)).toBe(
-      '1 failure appeared (lost data); 1 failure disappeared',
+      '1 failure appeared (lost data); 1 failure did not recur',
     );
+  });
+
+  test('appear although a known defect with their signature was accepted before', () => {
+    const b = failing('10');
+    const violations = b.failures.flatMap((one) => one.violations);
+    const changesAfter = (expected: typeof violations): string[] =>
+      changesOf(compareResults({ ...failing(), expected }, b));
+    expect(changesAfter(violations)).toEqual(['ledger.acked-present remains']);
+    expect(changesAfter(violations.map((one) => ({ ...one, isKnownDefect: true })))).toEqual([
+      'ledger.acked-present appeared',
+    ]);
   });
 
   test('that have become expected have not disappeared', () => {

@@ -111,7 +111,9 @@ export function describeComparison({ failures, figures }: ResultComparison): str
     const [worst, ...others] = failures.filter(({ change }) => change === wanted);
     if (worst === undefined) return [];
     const harm = worst.harms[0] && ` (${describeHarm(worst.harms[0].harm)})`;
-    return [`${counted(others.length + 1, 'failure')} ${wanted}${harm ?? ''}`];
+    // A rare failure can be absent by chance, so the words must not suggest a fix.
+    const verb = wanted === 'disappeared' ? 'did not recur' : wanted;
+    return [`${counted(others.length + 1, 'failure')} ${verb}${harm ?? ''}`];
   };
   const countOf = (...wanted: FigureResult[]): number =>
     figures.filter(({ result }) => wanted.includes(result)).length;

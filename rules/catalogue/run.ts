@@ -101,7 +101,7 @@ export const RUN_RULES = declareRules(
     'servers.no-goroutine-leak': {
       text: 'no started TiDB or PD keeps gaining goroutines with one stack that remain after the load',
       unit: 'server',
-      subject: 'goroutine leaks',
+      subject: 'steady growth of goroutines',
       harm: 'leak',
       skips: 'its last process had less than 2 min of load, or could not be read',
       component: 'server',

@@ -6,9 +6,9 @@ import {
   type FaultedCluster,
   FaultPeriods,
 } from '../../checker/causes/fault-periods.ts';
+import { alarmOfError, isLookupError } from '../../checker/contract/alarms.ts';
 import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import type { JudgedServer } from '../../checker/statements/deviation.ts';
-import { errorKindOf } from '../../checker/statements/error-kinds.ts';
 import { type RunConditions, StatementJudge } from '../../checker/statements/judge.ts';
 import type { StatementRecord } from '../../checker/statements/record.ts';
 import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
@@ -56,18 +56,23 @@ export class ClientReports implements StatementListener, RunConditions {
     // The simulation reports a failure itself, together with its true cause.
     if (failure === undefined || verdict === 'possible' || this.errors.knowsCauses) return;
     const { error, mayCommit } = failure;
-    this.failed({ node, connection, sql, error, mayCommit, fromUs, untilUs, exposedSinceUs });
+    const request = { node, connection, sql, error, mayCommit, fromUs, untilUs, exposedSinceUs };
+    this.failed(request, isLookupError(error) && this.couldLoseLock(record) === 'yes');
   }
 
   /** Lists a failed request of a real server by its cause. An alarm becomes a finding, too. */
-  failed(request: FailedRequest): void {
+  failed(request: FailedRequest, mayHaveLostLock = false): void {
     if (this.isEnding) return;
     this.errors.add(request);
     const { node, connection, sql, error, fromUs, untilUs, exposedSinceUs } = request;
-    if (errorKindOf(error) !== 'alarm') return;
+    if (alarmOfError(error) === undefined) return;
     const sent = { sql, connection, beganUs: fromUs, ...(node && { node }) };
     const schemaChanges = this.schemaChangesSince?.(exposedSinceUs);
-    const record = { ...UNATTRIBUTED, sql, error, sent, ...(schemaChanges && { schemaChanges }) };
+    const known = {
+      ...(schemaChanges && { schemaChanges }),
+      ...(mayHaveLostLock && { mayHaveLostLock }),
+    };
+    const record: ExecutionRecord = { ...UNATTRIBUTED, sql, error, sent, ...known };
     this.records.push({ record, fromUs, untilUs });
   }
 

@@ -55,8 +55,9 @@ export function violationsOfRun(run: CheckedRun): Violation[] {
   ];
   // A check names only its worst finding, and does not know whether that corrupts data.
   const withKnownHarm = (one: Violation): Violation => {
-    const { harm } = ofFindings.find(({ variant }) => one.finding && variant === one.variant) ?? {};
-    return harm === undefined ? one : { ...one, harm };
+    const { harm, isKnownDefect } =
+      ofFindings.find(({ variant }) => one.finding && variant === one.variant) ?? {};
+    return { ...one, ...(harm && { harm }), ...(isKnownDefect && { isKnownDefect }) };
   };
   const byIdentity = groupBy(all, (one) => `${keyOf(one)} ${one.isExpected}`);
   return [...byIdentity.values()].map(([first]) => withKnownHarm(first));
@@ -109,7 +110,11 @@ function ofFinding(finding: BriefFinding): Violation {
     atUs: firstAtUs,
     harm: knownDefect?.corruptsData && 'corrupt data',
   });
-  return isExpected ? { ...summary, isExpected } : summary;
+  return {
+    ...summary,
+    ...(isExpected && { isExpected }),
+    ...(knownDefect && { isKnownDefect: true }),
+  };
 }
 
 function expectedOfCheck({ name, expected = [] }: CheckedRun['checks'][number]): Violation[] {

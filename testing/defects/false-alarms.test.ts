@@ -98,7 +98,7 @@ test('an aggregation has no chance to spill when a forced event lowers the quota
 test('a Sort that is due to spill shields other operators until its rows are read', async () => {
   const sql = new SimulatedSql();
   const session = await sql.connect();
-  const rows = Array.from({ length: 4000 }, (_, id) => `(${id}, REPEAT('x', 2000))`);
+  const rows = Array.from({ length: 4000 }, (_, id) => `(${id}, REPEAT('x', 4000))`);
   await sql.execute(session, 'CREATE TABLE t (id INT PRIMARY KEY, v TEXT)');
   await sql.execute(session, `INSERT INTO t VALUES ${rows.join()}`);
   const query =
@@ -107,7 +107,7 @@ test('a Sort that is due to spill shields other operators until its rows are rea
   const reports = new ClientReports(sql.cluster, SIMULATION.guarantees);
   const connection = new SimulatedConnection(sql.cluster, reports, session, 'tidb-0');
   const figures = await connection.measure({ sql: query }, async () => {
-    await sql.execute(session, `SET tidb_mem_quota_query = ${2 ** 21}`);
+    await sql.execute(session, `SET tidb_mem_quota_query = ${2 ** 22}`);
   });
   await sql.execute(session, query);
   const record: ExecutionRecord = { sql: query, ending: 'spilled', ...(await figures()) };

@@ -30,3 +30,13 @@ test('an operator that is opened for each outer row may show the tracker of an e
   ];
   expect(untrackedIn(rows)).toEqual(['Sort']);
 });
+
+test('a hash join holds only the rows of its build side', () => {
+  const join = (buildRows: string): string[][] => [
+    ['HashJoin_8', '3', 'root', '0 Bytes'],
+    ['├─TableReader_13(Build)', buildRows, 'root', '263 Bytes'],
+    ['│ └─TableFullScan_11', '1', 'cop[tikv]', 'N/A'],
+    ['└─TableReader_10(Probe)', '3', 'root', '302 Bytes'],
+  ];
+  expect([untrackedIn(join('0')), untrackedIn(join('1'))]).toEqual([[], ['HashJoin']]);
+});

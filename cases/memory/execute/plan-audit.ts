@@ -2,8 +2,9 @@ import { type ExecutionRecord, withAccounting } from '../../../checker/contract/
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 
 /**
- * These hold a row before they return one, and keep their tracker attached when they close. EXPLAIN
- * ANALYZE looks for it below the statement's tracker, so it shows none that the quota does not see.
+ * These hold the rows of their first input, which is the build side of a join, and keep their
+ * tracker attached when they close. EXPLAIN ANALYZE looks for it below the statement's tracker, so
+ * it shows none that the quota does not see.
  */
 const ALWAYS_TRACKED: readonly string[] = ['Sort', 'TopN', 'HashAgg', 'HashJoin'];
 
@@ -21,14 +22,15 @@ export function withPlanAudit(
   if (record.accounting === undefined || !analyzed?.columns.includes('memory')) return record;
   const { columns, rows } = analyzed;
   const ancestors: { readonly operator: string; readonly depth: number }[] = [];
-  const untracked = rows.flatMap((row) => {
-    const cell = (column: string): string => String(row[columns.indexOf(column)]);
+  const untracked = rows.flatMap((row, at) => {
+    const cell = (column: string, of = row): string => String(of[columns.indexOf(column)]);
     const { 0: operator = '', index: depth = 0 } = /[A-Za-z]+/.exec(cell('id')) ?? {};
     while ((ancestors.at(-1)?.depth ?? -1) >= depth) ancestors.pop();
     const isRepeated = ancestors.some((above) => REPEATS_INPUT.includes(above.operator));
     ancestors.push({ operator, depth });
-    const hasHeldRows =
-      cell('task') === 'root' && ALWAYS_TRACKED.includes(operator) && Number(cell('actRows')) > 0;
+    // An outer or anti join returns rows although its build side, the next line, is empty.
+    const hasRows = [row, rows[at + 1]].every((one) => Number(cell('actRows', one)) > 0);
+    const hasHeldRows = cell('task') === 'root' && ALWAYS_TRACKED.includes(operator) && hasRows;
     return hasHeldRows && !isRepeated && /^(?:N\/A|0 Bytes)$/.test(cell('memory'))
       ? [operator]
       : [];

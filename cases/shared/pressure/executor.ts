@@ -22,6 +22,7 @@ import { MAX_IDLE_SECONDS } from '../../../checker/contract/judge.ts';
 import type { SecondEvent } from '../../../checker/contract/scenario.ts';
 import { isOutOfSpace, quotaEnding } from '../../../checker/errors/errors.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
+import type { Session } from '../../../cluster/shared/session.ts';
 import { failureText, ignoreFailure } from '../responses.ts';
 import type { MeasuredStatement, ObservedConnection, SupervisedSession } from './connection.ts';
 import { currentTs, NO_QUOTA, setQuota } from './session-quota.ts';
@@ -153,16 +154,18 @@ export function endingOf(
 
 type NextStep = Pick<PressuredStatement<unknown>, 'quotaBytes' | 'nextQuotaBytes' | 'event'>;
 
+type SessionState = Pick<ExecutionRecord, 'session' | 'nextFailure'>;
+
 /** A statement can also hang in its cleanup, after it has sent its response. */
 export async function examineSession(
   session: SupervisedSession,
   statement: NextStep & TimeLimits,
   keepsTransaction: boolean,
-): Promise<Overdue | Pick<Ending, 'session'>> {
+): Promise<Overdue | SessionState> {
   const state = sessionState(session, statement, keepsTransaction);
   const overdue = await new Supervisor(session.observed).awaitResponse(state, statement);
   if (overdue !== undefined) session.close();
-  return overdue ?? { session: await state };
+  return overdue ?? state;
 }
 
 /** A kill that was aimed at the statement may arrive just after its end, and hit the next. */
@@ -171,19 +174,28 @@ async function sessionState(
   statement: NextStep,
   keepsTransaction: boolean,
   mayBeKilled = statement.event === 'time limit' || statement.event === 'server limit',
-): Promise<NonNullable<ExecutionRecord['session']>> {
+): Promise<SessionState> {
   const { quotaBytes, nextQuotaBytes = NO_QUOTA, event } = statement;
+  let sql = '';
+  const noting: Pick<Session, 'execute'> = {
+    execute: (text) => {
+      sql = text;
+      return session.execute(text);
+    },
+  };
   try {
-    if (quotaBytes !== undefined) await setQuota(session, nextQuotaBytes);
-    if (event === 'time limit') await session.execute('SET max_execution_time = 0');
+    if (quotaBytes !== undefined) await setQuota(noting, nextQuotaBytes);
+    if (event === 'time limit') await noting.execute('SET max_execution_time = 0');
     // Unlike SET, a query notices a kill signal that was left behind.
-    if (quotaBytes !== undefined) await currentTs(session);
+    if (quotaBytes !== undefined) await currentTs(noting);
+    sql = 'COM_PING';
     const isOpen = await session.observed.ping();
-    return keepsTransaction && isOpen === false ? 'transaction ended' : 'usable';
+    return { session: keepsTransaction && isOpen === false ? 'transaction ended' : 'usable' };
   } catch (error) {
-    if (error instanceof ConnectionLost) return 'closed';
+    if (error instanceof ConnectionLost) return { session: 'closed' };
     ignoreFailure(error);
-    return mayBeKilled ? sessionState(session, statement, keepsTransaction, false) : 'unusable';
+    if (mayBeKilled) return sessionState(session, statement, keepsTransaction, false);
+    return { session: 'unusable', nextFailure: { sql, error: failureText(error) } };
   }
 }
 

@@ -13,7 +13,10 @@ export const ASSUMED_NEED_BYTES = 4 * 2 ** 20;
 export const SERVER_LIMIT_EXCEEDED = ER.MEMORY_EXCEED_FOR_INSTANCE;
 
 /** Sets the session's quota to a number of bytes, or to the value of a variable. */
-export async function setQuota(session: Session, quota: number | string): Promise<void> {
+export async function setQuota(
+  session: Pick<Session, 'execute'>,
+  quota: number | string,
+): Promise<void> {
   await session.execute(`SET tidb_mem_quota_query = ${quota}`);
 }
 
@@ -27,6 +30,6 @@ export async function quotaOf(session: Session): Promise<number> {
   return Number((await session.execute('SELECT @@tidb_mem_quota_query')).rows[0]?.[0]);
 }
 
-export async function currentTs(session: Session): Promise<string> {
+export async function currentTs(session: Pick<Session, 'execute'>): Promise<string> {
   return String((await session.execute('SELECT @@tidb_current_ts')).rows[0]?.[0]);
 }

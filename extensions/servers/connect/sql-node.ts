@@ -8,6 +8,8 @@ import type { RealSession } from './mysql-source.ts';
 export interface SqlNode {
   /** As faults name it; undefined behind a load balancer. */
   readonly name: string | undefined;
+  /** Such as `TiDB v8.5.0`. */
+  readonly version?: string;
   readonly reports: ClientReports;
   connect(): Promise<RealSession>;
 }

@@ -181,7 +181,8 @@ export class FindingRepeater {
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
       if (same !== undefined && rate.failed++ === 0) {
         example = record;
-        if (same === exact) finding = { ...finding, ...exampleOf(same, record) };
+        const { spilledBytes: _, ...rest } = finding;
+        if (same === exact) finding = { ...rest, ...exampleOf(same, record) };
       }
       if (same !== undefined || record.ending !== 'interrupted') rate.of++;
       else {
@@ -189,7 +190,22 @@ export class FindingRepeater {
         obstacle = `its preparation failed: ${record.error}`;
       }
     }
+    if (isWhole && example?.result === 'different' && this.mayGoOn())
+      finding = await this.withValues(finding, example, baseline);
     return { rate, finding, example, others: [...others], ...(rate.of === 0 && { obstacle }) };
+  }
+
+  /** Repetitions compare only digests, so the values of a wrong result need further executions. */
+  private async withValues(
+    finding: ContractFinding,
+    example: ExecutionRecord,
+    baseline: Baseline,
+  ): Promise<ContractFinding> {
+    const differingValues = await this.runner.differingValues(baseline).catch(ignoreFailure);
+    if (differingValues === undefined) return finding;
+    const violations = judge({ ...example, differingValues });
+    const { observed } = violations.find((one) => hasSymptomOf(one, finding.parts)) ?? finding;
+    return { ...finding, observed };
   }
 
   nowUs(): number {

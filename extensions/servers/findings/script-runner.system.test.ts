@@ -37,7 +37,7 @@ test('a repetition is the whole script in one session, and a checksum counts row
   const losesRow: Misbehaviour['act'] = ({ sql, session, send }, quotaBytes) => {
     const unmarked = sql.replaceAll(/_w\d+| COMMENT=.*/g, '');
     sessions.set(session, [...(sessions.get(session) ?? []), `${unmarked};`]);
-    return send(quotaBytes < 2 ** 30 ? sql.replace(') q', ' WHERE a > 1) q') : sql);
+    return send(quotaBytes < 2 ** 30 ? sql.replace(/SELECT a FROM \w+/, '$& WHERE a > 1') : sql);
   };
   spoilServed(source, { act: losesRow }, /./);
   const finding = findingWith(
@@ -53,10 +53,14 @@ test('a repetition is the whole script in one session, and a checksum counts row
     one.repeat(finding),
   );
   expect(repeated.rate).toEqual({ failed: 20, of: 20 });
-  expect(repeated.finding.observed).toContain('2 rows instead of 3 rows');
+  expect(repeated.finding.observed).toContain(
+    '2 rows instead of 3 rows; for example, it lacked the row (1)',
+  );
   const script = statementsOf(finding);
   const repetitions = [...sessions.values()]
     .filter((sent) => sent.includes('SET tidb_mem_quota_query = 1048576;'))
+    // The last session only looks for the differing values.
+    .slice(0, -1)
     // The audit of the session's trackers comes before and after the script.
     .map((sent) => sent.slice(sent.indexOf(script[0] ?? '')).slice(0, script.length));
   expect(repetitions).toEqual(Array.from({ length: 20 }, () => script));

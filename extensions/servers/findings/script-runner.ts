@@ -32,7 +32,7 @@ import {
   ASSUMED_NEED_BYTES,
   isCancellation,
 } from '../../../cases/shared/pressure/session-quota.ts';
-import { ignoreFailure } from '../../../cases/shared/responses.ts';
+import { failureText, ignoreFailure } from '../../../cases/shared/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { asReference } from '../../../checker/contract/scenario-sql.ts';
@@ -45,8 +45,12 @@ import {
   statementOf,
   stepsOf,
 } from '../../../reports/bug-report/repro-steps.ts';
+import { differingValues } from './differing-values.ts';
 
 const REFERENCE_LIMIT_US = 120 * SECOND_US;
+
+/** The limits of the executions that keep their rows, to show how a wrong result differs. */
+const COMPARED = { attempts: 3, rows: 100_000 };
 
 /** Only tables get new names, so a setup with other objects can run only once. */
 const CREATES_OTHER_OBJECT = /^\s*CREATE\s+(?!TABLE|(?:UNIQUE\s+)?INDEX)/i;
@@ -75,6 +79,8 @@ interface Pass {
   readonly needBytes: number;
   /** Whether the session also creates the tables. Otherwise those of the last pass may stay. */
   readonly isWhole: boolean;
+  /** Receives each result of the statement, of which otherwise only a digest is kept. */
+  readonly results?: QueryResult[];
 }
 
 /** Rejects with the errors of the database while it prepares a script. */
@@ -131,6 +137,24 @@ export class ScriptRunner {
     return { ...record, scenario, plan, operators, needBytes, ...comparison };
   }
 
+  /** Examples of the wrong rows of a query; undefined if a few more executions have none. */
+  async differingValues(baseline: Baseline): Promise<string | undefined> {
+    const { scenario, needBytes, tookUs, result } = baseline;
+    if (isWrite(scenario) || (result?.rows ?? 0) > COMPARED.rows) return undefined;
+    // The query for a checksum would hide the rows.
+    const repro = { kind: 'wrong result', scenario, output: { rows: 0 } } as const;
+    const limitUs = limitUnderPressureUs(tookUs);
+    for (let attempt = 0; attempt < COMPARED.attempts; attempt++) {
+      const results: QueryResult[] = [];
+      const { record } = await this.pass({ repro, limitUs, needBytes, isWhole: false, results });
+      if (record.ending === 'hung') return undefined;
+      const [right, wrong] = [results[0], results.at(-1)];
+      const values = right && wrong && differingValues(right, wrong, scenario.isOrdered === true);
+      if (values !== undefined) return values;
+    }
+    return undefined;
+  }
+
   private withoutPressure({ scenario, output }: Repro): ReturnType<ScriptRunner['pass']> {
     const ample = { ...withOnlyQuota(asReference(scenario)), quotaBytes: AMPLE_QUOTA_BYTES };
     const repro = { scenario: ample, ...(output && { output }) };
@@ -183,7 +207,7 @@ export class ScriptRunner {
       .map((step) => ({ ...step, sql: this.tables.named(step.sql) }));
     const at = steps.findIndex(({ role }) => role === 'pressure');
     const send = async ({ sql, role }: ReproStep): Promise<void> => {
-      if (role === 'reference') responses.reference = await resultOf(session, repro, sql, 0);
+      if (role === 'reference') responses.reference = await resultOf(session, pass, sql, 0);
       else if (role === 'contents') responses.contents.push(await session.digest(sql, 'text', 0));
       else await session.execute(sql);
     };
@@ -200,8 +224,12 @@ export class ScriptRunner {
     );
     const { record } = responses.outcome;
     if (record.session === undefined || record.session === 'closed') return record;
+    let sql = '';
     try {
-      for (const step of steps.slice(at)) if (step.role !== 'pressure') await send(step);
+      for (const step of steps.slice(at).filter(({ role }) => role !== 'pressure')) {
+        sql = this.tables.unnamed(step.sql);
+        await send(step);
+      }
       return record;
     } catch (error) {
       if (error instanceof ConnectionLost) return { ...record, session: 'closed' };
@@ -211,16 +239,18 @@ export class ScriptRunner {
       const mayBeKilled = event === 'time limit' || event === 'server limit';
       // The step that counts a write's rows still runs under the quota.
       const isLimited = isCancellation(error) && repro.kind === 'wrong result';
-      return mayBeKilled || isLimited ? record : { ...record, session: 'unusable' };
+      if (mayBeKilled || isLimited) return record;
+      return { ...record, session: 'unusable', nextFailure: { sql, error: failureText(error) } };
     }
   }
 
   /** The steps have set the limits, so the executor is told of none. */
   private async sendUnderPressure(
     session: PressureSession,
-    { repro, limitUs, needBytes }: Pass,
+    pass: Pass,
     sql: string,
   ): Promise<PressureOutcome<ResultDigest>> {
+    const { repro, limitUs, needBytes } = pass;
     const { scenario, kind } = repro;
     const { event, eventAt = 1 } = scenario;
     let analyzed: QueryResult | undefined;
@@ -236,7 +266,7 @@ export class ScriptRunner {
       measuresHeap: kind === 'excess memory',
       send: sql.startsWith('EXPLAIN ANALYZE ')
         ? analyze
-        : () => resultOf(session, repro, sql, event === 'slow reader' ? eventAt : 0),
+        : () => resultOf(session, pass, sql, event === 'slow reader' ? eventAt : 0),
       ...(event !== undefined && event !== 'time limit' && { event, eventAt }),
       ...(event === 'server limit' && {
         alongside: () => busySessions(this.server, { ...scenario, sql }, needBytes),
@@ -251,14 +281,15 @@ export class ScriptRunner {
 /** The digest of a checksum query has the number of rows that the query has counted. */
 async function resultOf(
   session: PressureSession,
-  { scenario, output }: Repro,
+  { repro: { scenario, output }, results }: Pass,
   sql: string,
   stallMs: number,
 ): Promise<ResultDigest> {
-  if (output?.checksumOf === undefined)
+  if (output?.checksumOf === undefined && results === undefined)
     return session.digest(sql, scenario.protocol ?? 'text', stallMs);
   const result = await session.execute(sql);
+  results?.push(result);
   const digest = digestOf(result);
-  digest.rows = Number(result.rows[0]?.[0] ?? 0);
+  if (results === undefined) digest.rows = Number(result.rows[0]?.[0] ?? 0);
   return digest;
 }

@@ -1,7 +1,12 @@
 /** The meaning of a log's entries, for runs, soaks, sweeps and `explain`. */
 
 import { ER } from '../../../base/error-codes.ts';
-import { alarmOfError, alarmOfMessage, MAY_HAVE_ALARM } from '../../../checker/contract/alarms.ts';
+import {
+  alarmOfError,
+  alarmOfMessage,
+  MAY_HAVE_ALARM,
+  tableOfLookupError,
+} from '../../../checker/contract/alarms.ts';
 import type { LoggedAlarm, LoggedPanic } from '../../../checker/contract/execution.ts';
 import { racingAccesses } from '../../../checker/contract/go-stack.ts';
 import { ROW_CONTAINER } from '../../../checker/contract/operators.ts';
@@ -28,6 +33,8 @@ export interface LogEvents {
 
 /** Not those of TiDB-Lightning, and of the TiDB Dashboard inside PD. */
 const BANNER = /Welcome to (?:TiKV|TiDB(?!-| [A-Z])|Placement Driver)/;
+/** The entry of error 8133. Source: TiDB `util/logutil/consistency`. */
+const LOOKUP_ENTRY = 'indexLookup found';
 const SPILL = /memory exceeds quota, /;
 const LIMIT_KILL = /kill initiated.*\[executor:817[56]\]/;
 const MAY_HAVE_PANIC = new RegExp(`[pP]anic|PANIC|Memory Quota!|${RUNTIME_ERROR.source}`);
@@ -79,7 +86,12 @@ function alarmIn(entry: LogEntry): LoggedAlarm | undefined {
   const own = alarmOfMessage(entry.message, error);
   const name = own ?? alarmOfError(`${code} ${text}`);
   const description = `${entry.node} reported inconsistent data: ${clipped(entry.excerpt)}`;
-  return name === undefined ? undefined : { name, description, isRelayed: own === undefined };
+  if (name === undefined) return undefined;
+  const table = entry.message.startsWith(LOOKUP_ENTRY)
+    ? entry.text('table_name')
+    : tableOfLookupError(`${code} ${text}`);
+  const lookup = table && { table, stack: entry.text('stack') ?? '' };
+  return { name, description, isRelayed: own === undefined, ...(lookup && { lookup }) };
 }
 
 /** Either access may come first, so the name has them in alphabetical order. */

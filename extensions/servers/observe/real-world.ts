@@ -111,7 +111,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
     const { servers, source, reports } = this;
     const address = servers.address.servers[index % source.nodeCount];
     const name = address && servers.nodeAt?.(nameOf(address));
-    return { name, reports, connect: () => source.connect(index) };
+    return { name, version: this.version.name, reports, connect: () => source.connect(index) };
   }
 
   nodes(): readonly Target[] {

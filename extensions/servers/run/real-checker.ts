@@ -11,6 +11,7 @@ import { QUOTA_CHECKS } from '../../../checker/quota/quota.ts';
 import { type ContractSummary, RunContract } from '../../../checker/quota/run-contract.ts';
 import { COMPLETE_CHECK } from '../../../checker/run-checks.ts';
 import type { SchemaLog } from '../../../checker/schema-changes.ts';
+import { consistentTables } from '../../../checker/truth/server-audit.ts';
 import { isOfTimestamps } from '../../../rules/catalogue/timestamps.ts';
 import { CheckGuard } from '../../../rules/guard.ts';
 import type { PhasesInput, PhasesResult } from '../../../runner/phases/input-and-result.ts';
@@ -34,6 +35,7 @@ export class RealChecker extends RunChecker {
   ) {
     super(input, schemaLog, Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0));
     this.contract = new RunContract(input);
+    this.contract.onExplained = (...execution) => input.reports?.errors.explainedBy(...execution);
   }
 
   override observe(op: Op): void {
@@ -102,7 +104,9 @@ export class RealChecker extends RunChecker {
   }
 
   finalResult(result: PhasesResult): PhasesResult {
-    const decided = this.decided({ ...result, checks: this.accept(result.checks) });
+    // A record that has waited for the log explains its errors only at the conclusion.
+    const errors = this.input.reports?.errors.summary();
+    const decided = this.decided({ ...result, errors, checks: this.accept(result.checks) });
     return { ...decided, recheck: () => this.recheck(decided) };
   }
 
@@ -122,6 +126,7 @@ export class RealChecker extends RunChecker {
     this.contract.guard.run(() => this.world.contract?.collect(true));
     this.judgeRecords();
     this.contract.conclude();
+    if (this.world.audit) this.contract.reviewAlarms(consistentTables(this.world.audit));
     return guard.failure === undefined ? uptime : { servers: 0, blindSpot: guard.failure };
   }
 

@@ -70,7 +70,10 @@ function findLibfaketime(): string | undefined {
     .find((path) => existsSync(path));
 }
 
-/** watchmaker patches the vDSO of a running process, through which Go and libc read the clock. */
+/**
+ * watchmaker patches `clock_gettime` in the vDSO of a running process. In v1.0.3, `gettimeofday`
+ * and `time` keep the true time; v2.2.0 also shifts the former.
+ */
 async function watchmaker(server: ServerProcess): Promise<ClockSetter | string> {
   const program = findProgram('watchmaker');
   if (program === undefined)

@@ -19,7 +19,6 @@ export const SESSION_EVENTS: readonly SecondEvent[] = [
 /** A TiDB node for a search that changes only sessions. */
 export class RealAccess implements ServerAccess {
   readonly events: readonly SecondEvent[] = SESSION_EVENTS;
-  readonly auditSession = auditSession;
   /** Beside other clients: the search's execution, from its first session to its aftermath. */
   private running: Claimant | undefined = undefined;
 
@@ -28,6 +27,10 @@ export class RealAccess implements ServerAccess {
     protected readonly observer: NodeObserver,
     readonly fixed: ReadonlySet<string>,
   ) {}
+
+  auditSession(session: PressureSession): ReturnType<typeof auditSession> {
+    return auditSession(session, this.node.version);
+  }
 
   connect(): Promise<PressureSession> {
     const { node, observer } = this;

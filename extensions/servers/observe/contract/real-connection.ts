@@ -113,7 +113,8 @@ export class RealConnection implements ObservedConnection {
     const text = protocol === 'text' ? sql : preparedForm(sql).text;
     const readUsage = reader && (await watchUsage(reader, text).catch(ignoreFailure));
     // A transaction keeps its writes and locks until its end.
-    const readKept = reader && !hasWriteBuffer && (await watchSession(reader, this.id));
+    const readKept =
+      reader && !hasWriteBuffer && (await watchSession(reader, this.id, observer.node.version));
     await applyLimits().catch((error: unknown) => {
       reader?.close();
       throw error;

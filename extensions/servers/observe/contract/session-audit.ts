@@ -13,10 +13,11 @@ import { watchSession } from '../evidence/tracked-usage.ts';
 /** Resolves to the function that ends the audit. */
 export async function auditSession(
   session: PressureSession,
+  version: string | undefined,
 ): Promise<() => Promise<Accounting | undefined>> {
   const hasFitted = (await smallStatementIn(session)) === 'completed';
   const reader = await session.observed.openControl();
-  const readKept = reader && (await watchSession(reader, session.observed.id));
+  const readKept = reader && (await watchSession(reader, session.observed.id, version));
   return async () => {
     // TiDB counts the write buffer of a transaction until the next one begins.
     const isReset = await succeeds(

@@ -36,7 +36,7 @@ test('the stack of a waiting operator is shown, however many workers come before
   expect(stacks.at(-1)).toContain('ShuffleExec');
 });
 
-test("every worker of an operator is shown, but only the first of the readers' workers", () => {
+test("every worker of an operator is shown, but only the first few of the readers' workers", () => {
   const names = [...'abcdefg'];
   const workers = names.flatMap((name) => parsed(`${TIDB}/executor/aggregate.${name}`));
   const spilling = parsed(
@@ -47,7 +47,8 @@ test("every worker of an operator is shown, but only the first of the readers' w
     parsed(`${TIDB}/store/copr.${name}`, `created by ${TIDB}/store/copr.(*copIterator).open`),
   );
   const stacks = distinctStacks([...readers, ...spilling, ...workers]);
-  expect(stacks).toHaveLength(8);
-  expect(stacks.at(-1)).toContain('spill.func1');
+  expect(stacks).toHaveLength(9);
+  expect(stacks.at(-2)).toContain('spill.func1');
+  expect(stacks.at(-1)).toContain('store/copr');
   expect(distinctStacks(readers)).toHaveLength(6);
 });

@@ -2,11 +2,14 @@
 
 import { groupBy } from '../../../../base/group-by.ts';
 import {
+  isPassiveWorker,
+  isReaderWorker,
+} from '../../../../checker/contract/blocked-goroutines.ts';
+import {
   callsOperator,
   functionsOf,
   IN_COMMAND,
   IN_EXECUTOR,
-  isPassiveWorker,
   tidbFrames,
   topFrame,
 } from '../../../../checker/contract/go-stack.ts';
@@ -88,7 +91,11 @@ export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
     return role === 'connection' ? '' : `${Number(isPassiveWorker(stack))} ${topFrame(stack)}`;
   };
   const ordered = goroutines.toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
+  // One of a coprocessor request shows that a reader was not closed, which names a leak.
+  const ofReader = ordered.find(({ stack }) => isReaderWorker(stack))?.stack;
+  const mayBeCause = (stack: string): boolean =>
+    stack === ofReader || callsOperator(stack) || !isPassiveWorker(stack);
   return [...groupBy(ordered, ({ stack }) => stack)]
-    .filter(([stack], at) => at < STACKS_SHOWN || callsOperator(stack) || !isPassiveWorker(stack))
+    .filter(([stack], at) => at < STACKS_SHOWN || mayBeCause(stack))
     .map(([stack, { length }]) => stack.replace('goroutine ', `goroutine ×${length} `));
 }

@@ -178,7 +178,7 @@ test('files and goroutines count once, for the execution that left them', async 
   const leaks = await monitor.leaks('second');
   expect(leaks.get('first')).toEqual({ leakedFiles: 1 });
   expect(signaturesOf({ ...leaks.get('second'), operators: ['TopN'] })).toEqual([
-    'leak: goroutines in TopN',
+    'leak: goroutines of copr.copIterator',
   ]);
   expect((await monitor.leaks('third')).size).toBe(0);
 });

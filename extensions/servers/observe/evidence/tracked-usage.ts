@@ -1,5 +1,6 @@
 /** What the trackers of a real TiDB hold between statements. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { listsSessionTrackers } from '../../../../base/releases.ts';
 import { ignoreFailure } from '../../../../cases/shared/responses.ts';
 import type { Accounting } from '../../../../checker/contract/execution.ts';
 import type { Datum } from '../../../../cluster/shared/datum.ts';
@@ -25,22 +26,28 @@ async function figuresOf(session: Session, sql: string): Promise<Figures | undef
   return row?.includes(null) ? undefined : row?.map(signed);
 }
 
-/**
- * What a tracker has kept. It may also fall, because TiDB counts the write buffer of a transaction
- * until the next one begins. So a fall counts only below zero.
- */
+/** What a tracker has kept. It may release what earlier statements have left, but no more. */
 function keptOf(now: number, before: number): number {
-  return now < 0 ? Math.min(0, now - Math.min(0, before)) : Math.max(0, now - before);
+  return now < 0 ? Math.min(0, now - Math.min(0, before)) : Math.max(0, now - Math.max(0, before));
+}
+
+/**
+ * The memory of an idle session falls only when TiDB releases the write buffer of its previous
+ * transaction, which it does as a whole. So whatever remains after a fall has been kept.
+ */
+function keptBySession(now: number, before: number): number {
+  return keptOf(now, now > 0 && now < before ? 0 : before);
 }
 
 /** What has been kept since `before`, once that has vanished or has outlasted all pauses. */
 async function keptSince(
   before: Figures,
   read: () => Promise<Figures | undefined>,
+  rules = [keptOf],
 ): Promise<Figures | undefined> {
   const pausesMs = [...SETTLING_PAUSES_MS];
   for (;;) {
-    const kept = (await read())?.map((now, at) => keptOf(now, before[at] ?? 0));
+    const kept = (await read())?.map((now, at) => (rules[at] ?? keptOf)(now, before[at] ?? 0));
     const pauseMs = pausesMs.shift();
     if (pauseMs === undefined || !kept?.some((bytes) => bytes !== 0)) return kept;
     await sleep(pauseMs);
@@ -52,18 +59,21 @@ async function keptSince(
  * tells nothing while the connection runs a statement, or once it has closed.
  *
  * @param reader another session on that node
+ * @param version that of the node
  */
 export async function watchSession(
   reader: Session,
   connection: string,
+  version?: string,
 ): Promise<() => Promise<Accounting | undefined>> {
+  if (!listsSessionTrackers(version)) return async () => undefined;
   const sql = `SELECT mem, disk FROM information_schema.processlist WHERE id = ${connection} AND info IS NULL`;
   const readOnce = (): Promise<Figures | undefined> => figuresOf(reader, sql);
   const read = async (): Promise<Figures | undefined> =>
     (await readOnce()) ?? sleep(IDLE_DELAY_MS).then(readOnce);
   const before = await read();
   return async () => {
-    const kept = before && (await keptSince(before, read));
+    const kept = before && (await keptSince(before, read, [keptBySession, keptOf]));
     const [keptMemoryBytes = 0, keptDiskBytes = 0] = kept ?? [];
     return kept && { keptMemoryBytes, keptDiskBytes };
   };
