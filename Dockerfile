@@ -11,7 +11,6 @@ COPY --from=build /build/package.json .
 COPY --from=build /build/dist/bundle dist/bundle
 COPY --from=build /build/dist/reports dist/reports
 COPY --from=build /build/harness.config.yaml .
-COPY --from=build /build/examples/nightly.yml examples/
 USER node
 WORKDIR /tmp
 ENTRYPOINT ["node", "/wavetank/dist/bundle/cli.js"]

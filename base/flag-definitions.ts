@@ -73,6 +73,7 @@ export type FlagDefinition =
       | 'serve']
   | ['kill-timeout', 'duration', 'quota']
   | ['known-panic', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['last-passed', 'switch', 'report']
   | ['ledger-age', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['log', 'switch', 'serve']
@@ -80,6 +81,7 @@ export type FlagDefinition =
       | 'shrink' | 'preflight' | 'quota']
   | ['markdown', 'text', 'mutants']
   | ['max-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['max-size', 'size', 'report']
   | ['max-store-down-time', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['max-txn-length', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
@@ -95,6 +97,7 @@ export type FlagDefinition =
       | 'preflight' | 'serve']
   | ['nemesis-mode', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
+  | ['night', 'switch', 'soak' | 'soak merge' | 'report']
   | ['no-config', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
       | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
       | 'list' | 'preflight' | 'quota']
@@ -120,6 +123,7 @@ export type FlagDefinition =
       | 'serve']
   | ['primary-key', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
+  | ['prune', 'text', 'report']
   | ['queue', 'text', 'soak' | 'soak merge' | 'worker']
   | ['quick', 'switch', 'reproduce']
   | ['quiet', 'switch', 'run' | 'soak' | 'soak merge' | 'replay' | 'shrink'

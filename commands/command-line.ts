@@ -19,6 +19,7 @@ import { buildProgram } from './program.ts';
 import { replayCommand } from './replay/replay-command.ts';
 import { runCommand } from './run/run-command.ts';
 import { isSupervised } from './run/supervised-run.ts';
+import { addNightNote } from './shared/night-notes.ts';
 
 /**
  * Arguments → a command → an exit code. The simulator and the modules of most commands are loaded
@@ -73,6 +74,9 @@ export async function commandLine(given: readonly string[]): Promise<number> {
     await program.parseAsync(known ? args : args.slice(0, 1), { from: 'user' });
     return exitCode;
   } catch (error) {
+    const isSoakOfNight = given[0] === 'soak' && given.includes('--night');
+    if (isSoakOfNight && error instanceof Error)
+      addNightNote({ kind: 'error', text: withoutOptionValue(error.message, given) });
     return reportError(error, given);
   }
 }

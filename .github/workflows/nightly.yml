@@ -102,7 +102,7 @@ jobs:
   # Each release line, as TiUP installs it.
   releases:
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -122,10 +122,13 @@ jobs:
         run: |
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
           ~/.tiup/bin/tiup install "pd:$VERSION" "tikv:$VERSION" "tidb:$VERSION"
-      - run: >-
+      # The checks of a broken cluster may wait for an hour.
+      - timeout-minutes: 85
+        run: >-
           npx wavetank run ledger --target local --tidb-version "$VERSION" --run-time 10m
           --seed "$NIGHT" --expected-findings known-tidb-defects
       - if: ${{ !cancelled() }}
+        timeout-minutes: 85
         run: npx wavetank reproduce 32624 --target local --tidb-version "$VERSION"
       - uses: actions/upload-artifact@v7
         if: always()
@@ -225,6 +228,8 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     timeout-minutes: 30
+    outputs:
+      body: ${{ steps.summary.outputs.body }}
     permissions:
       contents: read
       checks: write # to publish the JUnit results
@@ -260,17 +265,15 @@ jobs:
           restore-keys: soak-history-
       # A re-run replaces the result of its earlier attempt.
       - name: keep 14 days of history
-        run: |
-          mkdir -p store/soak
-          rm -rf "store/soak/night-$NIGHT"
-          find store/soak -mindepth 2 -maxdepth 2 -name soak.json -mtime +13 -printf '%h\0' |
-            xargs -0 rm -rf
+        id: history
+        run: npx wavetank report --prune 14d
       - name: merge
+        id: night
         run: >-
-          npx wavetank soak merge shards/* --max-unknown "$MAX_UNKNOWN"
+          npx wavetank soak merge shards/* --max-unknown "$MAX_UNKNOWN" --night
           --folder "store/soak/night-$NIGHT"
       - uses: actions/cache/save@v5
-        if: ${{ !cancelled() }}
+        if: ${{ !cancelled() && steps.history.outcome == 'success' }}
         with:
           path: ${{ env.HISTORY }}
           key: ${{ env.HISTORY_KEY }}
@@ -278,18 +281,10 @@ jobs:
         id: upload
         if: always()
         with:
-          name: soak
+          name: wavetank
           path: store
           retention-days: 30
           overwrite: true
-      - name: name the artifact
-        if: always() && steps.upload.outputs.artifact-url != ''
-        env:
-          URL: ${{ steps.upload.outputs.artifact-url }}
-        run: >-
-          echo "The reports are in the artifact [soak]($URL); start with \`index.html\`.
-          To use their commands, run \`gh run download $GITHUB_RUN_ID --name soak --dir store\`
-          in a checkout of this commit." >> "$GITHUB_STEP_SUMMARY"
       - uses: mikepenz/action-junit-report@v6
         if: ${{ !cancelled() }}
         with:
@@ -298,6 +293,12 @@ jobs:
             store/soak/night-${{ github.run_number }}/junit.xml
             store/ledger/*/junit.xml
           job_summary: false
+      - name: summarise the night
+        id: summary
+        if: always() && steps.history.outcome != 'skipped'
+        env:
+          WAVETANK_STEPS: ${{ toJSON(steps) }}
+        run: npx wavetank report --night
 
   # Opens an issue, or comments on the one that is still open. A job that timed out is "cancelled".
   notify:
@@ -307,20 +308,26 @@ jobs:
     timeout-minutes: 5
     permissions:
       issues: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+      TITLE: The nightly soak failed
+      HAS_FAILED: ${{ contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled') }}
+      BODY: |
+        ${{ (contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')) && 'A job failed' || 'This night passed' }}: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
+
+        The result of the soak's shards:
+
+        ${{ needs.result.outputs.body || 'They were not merged.' }}
     steps:
-      - name: report the night in an issue
+      - name: find the open issue
+        id: open
+        run: >-
+          gh issue list --search "\"$TITLE\" in:title" --json number
+          --jq '"issue=\(.[0].number // "")"' >> "$GITHUB_OUTPUT"
+      - if: steps.open.outputs.issue == '' && env.HAS_FAILED == 'true'
+        run: gh issue create --title "$TITLE" --body "$BODY"
+      - if: steps.open.outputs.issue != ''
         env:
-          GH_TOKEN: ${{ github.token }}
-          GH_REPO: ${{ github.repository }}
-          TITLE: The nightly soak failed
-          HAS_FAILED: ${{ contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled') }}
-        run: |
-          body="Reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
-          issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
-          if [ "$HAS_FAILED" = false ]; then
-            if [ -n "$issue" ]; then gh issue comment "$issue" --body "This night passed. $body"; fi
-          elif [ -n "$issue" ]; then
-            gh issue comment "$issue" --body "$body"
-          else
-            gh issue create --title "$TITLE" --body "$body"
-          fi
+          ISSUE: ${{ steps.open.outputs.issue }}
+        run: gh issue comment "$ISSUE" --body "$BODY"

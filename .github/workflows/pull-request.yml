@@ -28,11 +28,13 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       # .ci/run installs the other programs that the system tests need.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
           init-shell: none
       - run: echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
+      # The workflows of `init` are tested in a network namespace, which needs a user namespace.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
 
   # The first tier, the portable tests of child processes, and the command itself.

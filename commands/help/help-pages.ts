@@ -105,6 +105,7 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
       'report last',
       'report store/soak/short-42 --no-open',
       'report short-41 short-42',
+      'report --night',
     ],
     notes: [
       'Without an argument: the newest result, or the worst soak of its night. last: the newest run.',

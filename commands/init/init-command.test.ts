@@ -1,4 +1,5 @@
 import {
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -7,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
@@ -80,6 +81,42 @@ describe('wavetank init', () => {
     expect(readFileSync(at(WORKFLOW), 'utf8')).toContain('tiup install');
   });
 
+  test('without code of the project, says what the simulated night does not test', async () => {
+    const { stdout } = await wavetankIn(project, 'init');
+    expect(stdout).toContain("tests Wavetank's model and your configuration, not a TiDB build.");
+    const example = join(packageRoot(), 'examples/nightly.yml');
+    await expect(readFileSync(at(WORKFLOW), 'utf8')).toMatchFileSnapshot(example);
+  });
+
+  test("soaks the project's cases and applications, but no test and no dependency", async () => {
+    const ownCase = "import { defineCase } from 'wavetank';\nexport default defineCase({});";
+    const files = {
+      'chaos/stock.mjs': ownCase,
+      'stock.ts':
+        "import { defineApp } from 'wavetank/app';\nconst app = defineApp({});\nexport default app;",
+      'chaos/stock.test.mjs': ownCase,
+      'chaos/notes.mjs': ownCase.replace(/^/gm, '// '),
+      'node_modules/wavetank/tickets.mjs': ownCase,
+    };
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(at(path)), { recursive: true });
+      writeFileSync(at(path), text);
+    }
+    const { stdout } = await wavetankIn(project, 'init');
+    expect(stdout).toContain('The night tests ./chaos/stock.mjs, ./stock.ts on the simulated');
+    expect(commandsOf(at(WORKFLOW))).toMatchObject([
+      ['soak', './chaos/stock.mjs', { folder: at('soak/case-stock-7') }],
+      ['soak', './stock.ts', { folder: at('soak/case-stock-2-7') }],
+    ]);
+    rmSync(at(WORKFLOW));
+    await wavetankIn(project, 'init', '--target=local');
+    expect(commandsOf(at(WORKFLOW)).slice(0, 3)).toMatchObject([
+      ['soak', './chaos/stock.mjs', { target: 'local' }],
+      ['soak', './stock.ts', { target: 'sim' }],
+      ['soak', undefined, { target: 'local' }],
+    ]);
+  });
+
   test('overwrites nothing, and does not write through a broken link', async () => {
     symlinkSync(at('elsewhere'), at('harness.config.yaml'));
     await wavetankIn(project, 'init');
@@ -94,7 +131,7 @@ describe('wavetank init', () => {
     [undefined, /needs Wavetank in package\.json/],
     ['file:../wavetank/wavetank-0.2.0.tgz', /cannot install Wavetank from outside the project/],
     ['file:wavetank-0.2.0.tgz', /commit Wavetank's tarball/],
-    ['git+https://example.com/wavetank.git', /repositories\ntry it: /],
+    ['git+https://example.com/wavetank.git', /not a TiDB build\.\ntry it: /],
   ])('says what CI lacks if Wavetank comes from %s', async (wavetank, message) => {
     writeFileSync(at('package.json'), JSON.stringify({ devDependencies: { wavetank } }));
     writeFileSync(at('package-lock.json'), '{}');
@@ -123,6 +160,7 @@ const VARIABLES: Readonly<Record<string, string>> = {
   TIME: '4h',
   SHORT_FOR: '1h',
   LEDGER_FOR: '3h',
+  CASE_FOR: '10m',
   MAX_UNKNOWN: '0.1%',
 };
 
@@ -145,7 +183,7 @@ function scriptsOf(file: string): string[] {
 function commandsOf(file: string): [string, never, never][] {
   const called: [string, never, never][] = [];
   for (const script of scriptsOf(file)) {
-    const line = /^(?:\w+=\S+ )?npx (?:--no -- )?wavetank (.*?)(?: 2>&1 .*)?$/.exec(script)?.[1];
+    const line = /^(?:npx (?:--no -- )?)?wavetank (.*)$/.exec(script)?.[1];
     if (line === undefined) continue;
     const words = line
       .replace(/\$(\w+)/g, (_, name: string) => VARIABLES[name] ?? expect.unreachable(name))
@@ -155,7 +193,7 @@ function commandsOf(file: string): [string, never, never][] {
     const program = wholeProgram((name, subject, flags) => called.push([name, subject, flags]));
     program.parse(readArguments(words).args, { from: 'user' });
   }
-  return called;
+  return called.filter(([name]) => name !== 'report');
 }
 
 describe('the nightly workflows', () => {
@@ -165,6 +203,20 @@ describe('the nightly workflows', () => {
     for (const job of jobsOf(file))
       expect(scheduled(job['timeout-minutes'])).toBeLessThanOrEqual(360);
     expect(scriptsOf(file).filter((script) => script.includes('${{'))).toEqual([]);
+  });
+
+  test.each([OURS, USERS])('%s has no script that parses or deletes', (file) => {
+    expect(
+      scriptsOf(file).filter((script) => /\b(sed|awk|grep|find|rm|if)\b/.test(script)),
+    ).toEqual([]);
+  });
+
+  test('of Wavetank give a release the time that its checks may wait', () => {
+    const job: Job = parse(readFileSync(join(packageRoot(), OURS), 'utf8')).jobs.releases;
+    const limits = job.steps.flatMap((step) => step['timeout-minutes'] ?? []).map(Number);
+    expect(limits).toHaveLength(2);
+    expect(Math.min(...limits)).toBeGreaterThan(10 + FINAL_WAITS_US / 60e6);
+    expect(job['timeout-minutes']).toBeGreaterThan(limits.reduce((sum, each) => sum + each));
   });
 
   test('of a project soak all cases, a fixed run, and six-hour ledgers', async () => {
@@ -186,9 +238,9 @@ describe('the nightly workflows', () => {
     const minutes = jobsOf(USERS).reduce((sum, job) => sum + scheduled(job['timeout-minutes']), 0);
     expect(31 * minutes).toBeLessThanOrEqual(2000);
     const text = readFileSync(join(packageRoot(), USERS), 'utf8');
-    const number = (key: string): number => scheduled(new RegExp(`${key}: .*`).exec(text)?.[0]);
+    const number = (key: string): number => Number(new RegExp(`${key} (\\d+)`).exec(text)?.[1]);
     // One more: an artifact may expire just after the next is uploaded.
-    expect((number('retention-days') + 1) * number('ARTIFACT_MB')).toBeLessThanOrEqual(500);
+    expect((number('retention-days:') + 1) * number('--max-size')).toBeLessThanOrEqual(500);
     expect(parse(text).jobs.soak.env.HISTORY).not.toContain('runs');
   });
 

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 export function withInitOptions(command: Command): Command {
   return command
     .description(
-      'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
+      'write harness.config.yaml and GitHub Actions workflows for this project, unless they exist',
     )
     .option(
       '--target <where>',

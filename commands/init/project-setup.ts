@@ -39,6 +39,6 @@ function sourceOfWavetank(): string | undefined {
 }
 
 /** Without a byte order mark; empty if the file cannot be read. */
-function textOf(path: string): string {
+export function textOf(path: string): string {
   return ifPossible(() => readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) ?? '';
 }

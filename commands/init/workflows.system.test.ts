@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../package-root.ts';
 import { findProgram } from '../../runner/settings/find-program.ts';
-import { initialized, step, WORKFLOW } from '../../testing/commands/workflow-steps.ts';
+import { initialized, WORKFLOW } from '../../testing/commands/workflow-steps.ts';
 import { systemProgram } from '../../testing/programs/system-package.ts';
 
 test('all workflows pass actionlint, with ShellCheck', async () => {
@@ -22,28 +22,3 @@ test('all workflows pass actionlint, with ShellCheck', async () => {
   });
   expect([stdout, exitCode]).toEqual(['', 0]);
 });
-
-test('a night that passes updates the open issue, and opens none', async () => {
-  const machine = await initialized('sim');
-  const calls = async (OPEN_ISSUE: string): Promise<string> =>
-    (await step(machine, 'report the night in an issue', { RESULT: 'success', OPEN_ISSUE })).stdout;
-  expect(await calls('7')).toContain('issue comment 7 --body This night passed.');
-  expect(await calls('')).toBe('');
-});
-
-test.each([
-  [
-    '✗ invalid: lost data in seed 7; causes: 2 new, 1 known',
-    'Lost data in seed 7: ',
-    ': 2 new, 1 known',
-  ],
-  ['✗ invalid: a leak in seed 12', 'A leak in seed 12: ', ''],
-  ['? unknown: causes: 1 new, 0 known', '', ': 1 new, 0 known'],
-])(
-  'the title of the issue for "%s" begins with the worst harm and its seed',
-  async (OVERVIEW, harm, counts) => {
-    const night = { RESULT: 'failure', TITLE: 'The nightly Wavetank soak failed', OVERVIEW };
-    const { stdout } = await step(await initialized('sim'), 'report the night in an issue', night);
-    expect(stdout).toContain(`--title ${harm}The nightly Wavetank soak failed${counts} --body`);
-  },
-);

@@ -44,23 +44,28 @@ function overviewOf(night: LatestResults): string {
   const { verdict, lead, harms, failures, results } = night;
   const named = failures.slice(0, FAILURES_SHOWN).flatMap((one) => linesOfFailure(one, night));
   const hidden = failures.length - FAILURES_SHOWN;
-  const seen = new Set(failures.flatMap(({ signature, also = [] }) => [signature, ...also]));
-  const notSeen = results
-    .flatMap((soak) => ('notSeen' in soak ? (soak.notSeen ?? []) : []))
-    .filter(({ signature, also = [] }) => {
-      const isListed = [signature, ...also].some((one) => seen.has(one));
-      for (const one of [signature, ...also]) seen.add(one);
-      return !isListed;
-    });
   const lines = [
     joined([signed(verdict), lead], ': '),
     ...leadingHarms(harms).map(({ cause }) => shortened(cause)),
     ...named,
     ...(hidden > 0 ? [`and ${counted(hidden, 'more cause')}`] : []),
-    ...notSeen.slice(0, FAILURES_SHOWN).map(({ text }) => text),
+    ...notSeenInNight(night).slice(0, FAILURES_SHOWN),
     ...results.map((soak) => `${soak.name}, ${titleOf(soak)}: ${soak.cause}`),
   ];
   return lines.map((line) => oneLine(line)).join('\n');
+}
+
+/** The failures of recent nights that no soak of this one had, in words. */
+export function notSeenInNight({ failures, results }: LatestResults): string[] {
+  const seen = new Set(failures.flatMap(({ signature, also = [] }) => [signature, ...also]));
+  return results
+    .flatMap((soak) => ('notSeen' in soak ? (soak.notSeen ?? []) : []))
+    .filter(({ signature, also = [] }) => {
+      const isListed = [signature, ...also].some((one) => seen.has(one));
+      for (const one of [signature, ...also]) seen.add(one);
+      return !isListed;
+    })
+    .map(({ text }) => text);
 }
 
 function linesOfFailure(failure: FailureGroup, { earlierSoaks }: LatestResults): string[] {

@@ -9,9 +9,14 @@ import { Interrupt } from '../shared/interrupt.ts';
 import { printResult } from '../shared/output.ts';
 import { compareSaved } from './compare-results.ts';
 import { findResult } from './find-result.ts';
+import { doNightTasks } from './night-tasks.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import type { ReportFlags } from './report-options.ts';
 import { writePage } from './write-page.ts';
+
+const NO_SINGLE_RESULT =
+  '--night, --prune, --max-size and --last-passed apply to the whole results folder: ' +
+  'name it with --out, and leave out results, --json and --verbose';
 
 /** `wavetank report`. It exits 0 once the page is written, whatever that says. */
 export async function reportCommand(
@@ -19,6 +24,11 @@ export async function reportCommand(
   other: string | undefined,
   flags: ReportFlags,
 ): Promise<number> {
+  if (flags.night || flags.lastPassed || (flags.prune ?? flags.maxSize) !== undefined) {
+    if (run !== undefined || flags.json || flags.verbose) throw new UsageError(NO_SINGLE_RESULT);
+    await doNightTasks(flags, notify);
+    return EXIT.valid;
+  }
   const isComparison = run !== undefined && other !== undefined;
   const page = await (isComparison ? printComparison([run, other], flags) : printPage(run, flags));
   const problem = flags.open && !flags.json ? await openInBrowser(page) : undefined;

@@ -16,6 +16,7 @@ import { SEED_RANGE, type Shard } from '../../runner/soak/soak-seeds.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
+import { collectedSummariesFor } from '../../runner/store/upgrade/workflow.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
 import { printResult } from '../shared/output.ts';
 import { mergeSoaks } from './merge-soaks.ts';
@@ -82,7 +83,7 @@ function writeSoakPage({ folder, end }: EndedSoak, report: SoakReport): boolean 
 /** Prints the report and returns the exit code. */
 export async function printSoakReport(
   report: SoakReport,
-  flags: OutputFlags,
+  flags: OutputFlags & { readonly night?: true },
   shard?: Shard,
 ): Promise<number> {
   // If the default configuration is invalid, `replay` needs the folder of the run.
@@ -90,7 +91,9 @@ export async function printSoakReport(
   printResult(flags, report, (look) =>
     renderSoakText(report, { ...look, ...(defaultOut && { defaultOut }) }),
   );
-  writeGithubNote(githubNoteOfSoak(report, shard));
+  const note = githubNoteOfSoak(report, shard);
+  if (flags.night) writeGithubNote({ ...note, summary: '' });
+  else writeGithubNote(note, collectedSummariesFor(report.folder));
   return report.exitCode;
 }
 

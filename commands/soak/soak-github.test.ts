@@ -16,10 +16,13 @@ test('the job summary says what was tested, what failed and where the report is'
   const failures = report.failures.map((group) => ({ ...group, report: 'runs/9/report.html' }));
   const { summary } = githubNoteOfSoak({ ...report, failures });
   expect(summary).toContain('8 valid, 3 invalid, 0 unknown, 1 harness error');
-  expect(summary).toContain('- **time:** 16 min 30 s tested in 12 min 34 s');
-  expect(summary).toContain('**✗ invalid ×2** ledger.total-zero: summed to -298');
-  expect(summary.indexOf('ledger.total-zero')).toBeLessThan(summary.indexOf('Statistics'));
-  expect(summary).toContain('Seed 9, report: runs/9/report.html');
+  expect(summary).toContain('16 min 30 s tested in 12 min 34 s');
+  const [screen] = summary.split('<details>');
+  expect(screen).toContain('- **a wrong answer in seed 9 and 1 other**: summed to -298');
+  expect(screen).toContain('npx wavetank run ledger --seed=10');
+  expect(summary).toContain('Report: runs/9/report.html');
+  for (const cause of ['acc17 lost a posting', 'summed to -298'])
+    expect(summary.split(cause)).toHaveLength(2);
 });
 
 test('the job summary of a shard has only its verdict and its worst harm', () => {

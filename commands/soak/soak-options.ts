@@ -27,6 +27,7 @@ export type SoakFlags = RawFlags &
     readonly untilFailure?: true;
     readonly checkDeterminism?: true;
     readonly keepPassing?: true;
+    readonly night?: true;
     /** `false`: failures are not shrunk. */
     readonly shrink?: boolean;
   };
@@ -67,6 +68,7 @@ export function withSoakOptions(command: Command): Command {
       `wall time limit for one seed (default: its longest run time, at least ${formatDuration(SOAK_DEFAULTS.timeoutMs * 1000)}; more on real servers)`,
     )
     .option('--keep-passing', 'also save valid runs')
+    .option('--night', 'in GitHub Actions: leave the job summary and errors to `report --night`')
     .option('--no-shrink', 'do not shrink failures (shrinking takes at most 10m)')
     .option(
       '--folder <folder>',

@@ -6,13 +6,20 @@ import { rowsOfRun } from '../summary/run-rows.ts';
 import { describeAllHarms, leadOfRun, titleOfRun } from '../summary/run-title.ts';
 import { earlyEndOf } from '../summary/standing.ts';
 import { printable } from '../terminal/printable.ts';
-import { oneLine } from '../terminal/terminal.ts';
+import { oneLine, shortened } from '../terminal/terminal.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { linesOfRow } from '../text/row-lines.ts';
 import { entryLines, howToAccept, WAVETANK_DEFECT } from '../wording/expected.ts';
 import { panicLine } from '../wording/panics.ts';
 import { testedByRun } from '../wording/target-name.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording/wording.ts';
+
+/** A cause may quote thousands of rows. The report has it in full. */
+const LINE_CHARS = 1000;
+const CODE_CHARS = 8000;
+/** GitHub allows a step 1 MiB, which several commands may share. */
+const SUMMARY_BYTES = 256 * 1024;
+const LEFT_OUT = 'The rest is left out, because GitHub limits the size. The report has all of it.';
 
 /** The result of a command, formatted for GitHub Actions. */
 export interface GithubNote {
@@ -47,10 +54,9 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
     ...lead,
     relation ? markdown(`${relation}: ${sentence}`) : `**${markdown(sentence)}**`,
     ...details.map(markdown),
-    ...(rows === '' ? [] : [rows]),
-    ...evidenceBlocks(headline),
-    ...adviceBlocks(summary),
+    'To repeat it:',
     shellBlock(report.replayCommand),
+    folded('Details', [rows, ...evidenceBlocks(headline), ...adviceBlocks(summary)]),
   ];
   return {
     summary: jobSummary(verdict, title, blocks),
@@ -58,20 +64,44 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
   };
 }
 
-/** A heading with the verdict, and Markdown blocks. The empty line ends the last of them. */
-export function jobSummary(verdict: VerdictKind, title: string, blocks: readonly string[]): string {
-  return `${[`### ${signed(verdict)}: ${markdown(title)}`, ...blocks].join('\n\n')}\n\n`;
+/**
+ * A heading with the verdict, and those Markdown blocks that fit. A block is never cut, so no fence
+ * stays open and no command is incomplete. The empty line ends the last of them.
+ */
+export function jobSummary(
+  verdict: VerdictKind,
+  title: string,
+  blocks: readonly string[],
+  mostBytes = SUMMARY_BYTES,
+): string {
+  const all = [`### ${signed(verdict)}: ${markdown(title)}`, ...blocks].filter(Boolean);
+  let room = mostBytes - LEFT_OUT.length - 2;
+  const kept = all.filter((block) => {
+    const bytes = new TextEncoder().encode(block).length + 2;
+    if (bytes > room) return false;
+    room -= bytes;
+    return true;
+  });
+  return `${[...kept, ...(kept.length < all.length ? [LEFT_OUT] : [])].join('\n\n')}\n\n`;
+}
+
+/** Blocks that the reader opens with a click; empty if all of them are. */
+export function folded(title: string, blocks: readonly string[]): string {
+  const content = blocks.filter(Boolean).join('\n\n');
+  // The title is HTML, in which a backslash escapes nothing.
+  const html = oneLine(shortened(title)).replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  return content && `<details><summary>${html}</summary>\n\n${content}\n\n</details>`;
 }
 
 /** An error annotation for a failure, a warning for anything else. */
 export function annotation(verdict: VerdictKind, title: string, message: string): string {
   const level = verdict === 'invalid' ? 'error' : 'warning';
-  return `::${level} title=${escapeProperty(title)}::${escapeData(message)}\n`;
+  return `::${level} title=${escapeProperty(title)}::${escapeData(shortened(message, LINE_CHARS))}\n`;
 }
 
 /** Escapes text for Markdown: one line, no markup, control characters made visible. */
 export function markdown(text: string): string {
-  return oneLine(text)
+  return oneLine(shortened(text, LINE_CHARS))
     .replace(/[\\`*_{}[\]<>#|~&$]/g, '\\$&')
     .replace(/\s+/g, ' ');
 }
@@ -84,7 +114,8 @@ export function rowsBlock(rows: readonly ResultRow[]): string {
 
 export function evidenceBlocks(headline: Headline | undefined): string[] {
   const lines = headlineLines(headline);
-  return lines.length === 0 ? [] : [codeBlock('text', lines.join('\n'))];
+  const text = lines.map((line) => shortened(line, LINE_CHARS)).join('\n');
+  return lines.length === 0 ? [] : [codeBlock('text', shortened(text, CODE_CHARS))];
 }
 
 export function adviceBlocks(advice: FailureAdvice): string[] {
@@ -101,8 +132,8 @@ export function shellBlock(command: string): string {
 }
 
 /** The fence is longer than any run of backticks in the text. */
-function codeBlock(language: string, text: string): string {
-  const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length));
+export function codeBlock(language: string, text: string): string {
+  const longest = (text.match(/`+/g) ?? []).reduce((most, { length }) => Math.max(most, length), 2);
   const fence = '`'.repeat(longest + 1);
   return `${fence}${language}\n${printable(text)}\n${fence}`;
 }
@@ -114,5 +145,7 @@ function escapeData(text: string): string {
 
 /** A property also ends at a comma or two colons. */
 function escapeProperty(text: string): string {
-  return escapeData(oneLine(text)).replaceAll(':', '%3A').replaceAll(',', '%2C');
+  return escapeData(oneLine(shortened(text)))
+    .replaceAll(':', '%3A')
+    .replaceAll(',', '%2C');
 }

@@ -91,10 +91,10 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
   return [row];
 }
 
-function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
+/** @param report for a soak that was killed, its results so far */
+export function indexSoak(out: string, soak: SoakFolder, report = readSummary(soak)): IndexedSoak {
   const { path, record } = soak;
   const { commit, ciRun } = record.versions;
-  const report = readSummary(soak);
   const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
   return {

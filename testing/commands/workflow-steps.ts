@@ -32,6 +32,7 @@ export async function step(
   const { soak, notify } = parse(readFileSync(join(folder, WORKFLOW), 'utf8')).jobs;
   const { run } = [...soak.steps, ...notify.steps].find((each) => each.name === name);
   const ofRunner = {
+    GITHUB_ACTIONS: 'true',
     RUNNER_TEMP: folder,
     GITHUB_OUTPUT: 'outputs',
     GITHUB_STEP_SUMMARY: 'summary',

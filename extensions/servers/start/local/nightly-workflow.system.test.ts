@@ -9,12 +9,7 @@ test("the reason of a failed start is in the night's issue", async () => {
   machine.install('pd-server', 'echo "no space left on device"; exit 1');
   expect((await step(machine, 'short runs', { SEEDS: '1', SHORT_FOR: '1m' })).exitCode).toBe(2);
   await step(machine, 'summarise the night');
-  const OVERVIEW = readFileSync(join(machine.folder, 'outputs'), 'utf8');
-  const { stdout } = await step(machine, 'report the night in an issue', {
-    RESULT: 'failure',
-    OVERVIEW,
-  });
-  expect(stdout).toMatch(
-    /^issue create .*no space left on device.*logs are in store\/\S*failed-start-/s,
+  expect(readFileSync(join(machine.folder, 'outputs'), 'utf8')).toMatch(
+    /^body<<.*no space left on device.*logs are in store\/\S*failed-start-/ms,
   );
 });
