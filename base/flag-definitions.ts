@@ -29,6 +29,8 @@ export type FlagDefinition =
   | ['async-commit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['at', 'text', 'serve']
   | ['auth', 'text', 'serve']
+  | ['base', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
+  | ['bisect', 'text', 'replay']
   | ['blind', 'switch', 'mutants']
   | ['budget', 'duration', 'shrink']
   | ['bug', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'

@@ -2,7 +2,9 @@
 
 import type { Command } from 'commander';
 import type { Topology } from '../nemesis/faults/targets.ts';
+import type { Bisection } from '../reports/bug-report/bisect-commands.ts';
 import type { OutputFlags } from '../runner/request/common-flags.ts';
+import type { OutFlags } from '../runner/request/resolve.ts';
 import type { KeptCluster, OpenCluster } from '../runner/run/open-run.ts';
 import type { RunOptions, ServerOptions } from '../runner/settings/options.ts';
 import type { OptionsOnServers } from '../runner/soak/generate-run.ts';
@@ -69,6 +71,11 @@ export interface ExtensionPoints {
   /** `replay` and `shrink` of the findings of real servers. */
   readonly serverFindings: {
     replayFindings(saved: SavedFindings, flags: OutputFlags & ConfirmFlags): Promise<number>;
+    bisectFinding(
+      folder: string | undefined,
+      flags: OutputFlags & ConfirmFlags & OutFlags,
+      sought: Bisection,
+    ): Promise<number>;
     shrinkFindings(
       saved: SavedFindings,
       flags: OutputFlags & ConfirmFlags,

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
+import { BISECTIONS } from '../reports/bug-report/bisect-commands.ts';
 import { withRunLength } from '../runner/request/run-length-flags.ts';
 import { splitList } from '../runner/settings/settings.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
@@ -59,6 +60,11 @@ export function buildProgram(
   withOutput(withOtherTarget(withOut(add('replay [run]'))))
     .description('repeat a run, and compare its trace, history and verdict')
     .option('--expect-fixed', 'for the findings of real servers: exit with 0 if none recurs')
+    .addOption(
+      new Option('--bisect <sought>', 'for git bisect run: judge one finding, or exit with 125')
+        .choices(BISECTIONS)
+        .conflicts('expectFixed'),
+    )
     .addOption(tied);
   withOtherTarget(withShrinkOptions(add('shrink [run]')));
   withOut(withCheckOptions(add('check <files...>')));

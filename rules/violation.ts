@@ -7,6 +7,7 @@ import { isSubRule, RULES, type RuleId } from './catalogue/index.ts';
 import type { ChainExcerpt, Component, Evidence } from './evidence.ts';
 import type { Harm } from './harm.ts';
 import type { ViolationIdentity } from './identity.ts';
+import type { Label } from './label.ts';
 import type { Message } from './message.ts';
 
 /** A violated rule with its evidence. It is plain data, which is saved as JSON. */
@@ -51,10 +52,12 @@ export interface Violation extends ViolationIdentity {
   readonly cause: string;
   /** When it was first seen, in µs from the start of the run; absent if that is not known. */
   readonly atUs?: number;
-  /** Present if `expected-findings` accepts it. */
+  /** Present if `expected-findings` accepts it, or if its label does not fail the run. */
   readonly isExpected?: true;
   /** Present if it meets the conditions of a known defect of TiDB, besides its signature. */
   readonly isKnownDefect?: true;
+  /** What its repetitions on the build and on the base have shown; only with `--base`. */
+  readonly label?: Label;
   /** Present if the replay of the run has traced the first violation to this one. */
   readonly isTraced?: true;
   /** Of damaged data: the signature of another violation by the same transaction. */

@@ -31,6 +31,7 @@ import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './gen
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { OperatorTurns } from './operator-turns.ts';
 import { PressureSteps } from './pressure.ts';
+import { runProbes } from './probes.ts';
 import { Rotation } from './rotation.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
@@ -94,6 +95,7 @@ export class MemorySearch extends CaseClient {
   /** Creates the first tables before the faults begin. Without it, the first statement does. */
   async setup(): Promise<void> {
     this.round = await this.newRound();
+    if (this.roundNumber === 0) await this.probe();
     await this.runner.tables.prepare({ setup: this.round.tables.setup });
     this.offers = await this.readOffers();
   }
@@ -141,6 +143,12 @@ export class MemorySearch extends CaseClient {
         roundFromUs = this.ctx.nowUs();
       } else if (excess !== undefined) this.round = undefined;
     }
+  }
+
+  private async probe(): Promise<void> {
+    const { ctx, runner, server, profile } = this;
+    if (ctx.isVirtual || profile.isSmall || profile.isBasic || !server.configure) return;
+    ctx.log(await runProbes(runner, server, (record) => this.report(record, ctx.nowUs())));
   }
 
   private query(sql: string): Promise<QueryResult> {
@@ -352,6 +360,7 @@ export class MemorySearch extends CaseClient {
   /** Only a record with a violation keeps its plan and its steps, which are most of its size. */
   private report(record: ExecutionRecord, invokedAtUs: number): ContractViolation[] {
     const violations = judge(record);
+    this.ctx.onSearched?.(record, violations);
     const { scenario, plan, panics, liveMemory, sent, ...brief } = record;
     const { error = '', ending, result } = record;
     this.damage.add(record);

@@ -1,3 +1,5 @@
+import type { ExecutionRecord } from '../../checker/contract/execution.ts';
+import type { ContractViolation } from '../../checker/contract/finding.ts';
 import type { Parameter } from '../../cluster/shared/datum.ts';
 import type { SearchKind, SearchProfile } from '../memory/search-profile.ts';
 
@@ -16,6 +18,8 @@ export interface TargetContext {
   /** How many of so many clients may scan their table at the same time. */
   maxScans(clients: number): number;
   searchProfile(kind: SearchKind): SearchProfile;
+  /** Is told each execution of a memory search with its scenario, which the history omits. */
+  readonly onSearched?: (record: ExecutionRecord, violations: readonly ContractViolation[]) => void;
   /** Converts a value that a user's case binds. Absent if a driver does that. */
   readonly parameterOf?: (value: unknown) => Parameter;
   /** The quota of the ledger's next verification, where the runner scales it. */

@@ -203,6 +203,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
    * was due to spill. As in TiDB, no other action runs during that time.
    */
   readonly shieldedBytes?: number;
+  /** The memory of a clearly larger statement, which the server limit left running instead. */
+  readonly sparedBytes?: number;
   readonly liveMemory?: LiveMemory;
   /** Absent on the simulation, whose nodes audit their trackers themselves. */
   readonly accounting?: Accounting;

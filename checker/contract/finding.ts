@@ -1,5 +1,6 @@
 import type { Harm } from '../../rules/harm.ts';
 import { FINDING_KINDS, type FindingKind, type SignatureParts } from '../../rules/identity.ts';
+import type { Label } from '../../rules/label.ts';
 import type { Circumstance } from './execution.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -59,8 +60,10 @@ export interface ContractFinding {
   readonly count: number;
   /** When it was first seen, in µs from the start of the run. */
   readonly firstAtUs: number;
-  /** Whether the configuration expects it, so that it does not fail the run. */
+  /** Whether the configuration or its label accepts it, so that it does not fail the run. */
   readonly isExpected: boolean;
+  /** What its repetitions on the build and on the base have shown; only with `--base`. */
+  readonly label?: Label;
   /** The behaviour that the contract requires. */
   readonly expected: string;
   /** The behaviour of the server, in the execution that is easiest to repeat. */
@@ -155,6 +158,7 @@ export type BriefFinding = Pick<
   | 'count'
   | 'firstAtUs'
   | 'isExpected'
+  | 'label'
   | 'rate'
   | 'knownDefect'
   | 'regression'
@@ -164,6 +168,7 @@ export function briefFinding(finding: ContractFinding): BriefFinding {
   const { signature, name, rule, count, firstAtUs, isExpected, rate, knownDefect, regression } =
     finding;
   const optional = {
+    ...(finding.label && { label: finding.label }),
     ...(rate && { rate }),
     ...(knownDefect && { knownDefect }),
     ...(regression && { regression }),

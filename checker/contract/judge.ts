@@ -34,9 +34,11 @@ import {
   unclosedOwners,
   waitsForReader,
 } from './blocked-goroutines.ts';
+import { degradation } from './degradation.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractViolation, type IsExpected, PARTIAL_WRITE, worstFirst } from './finding.ts';
 import { keepsParameter, tidbFrames, topFrame } from './go-stack.ts';
+import { needlessCancellation } from './needless-cancellation.ts';
 import { chunkWritersAmong, holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
 import {
   closesConnection,
@@ -74,6 +76,8 @@ export function judge(
     ...(isLeakExplained ? [] : [...leaks(record), ...accountingViolations(record)]),
     unenforcedQuota(record),
     untrackedMemory(record),
+    degradation(record),
+    needlessCancellation(record),
     causes.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,
   ];
   const violations = [

@@ -26,6 +26,25 @@ export type Protocol = 'text' | 'prepared' | 'cursor';
 /** What sets a statement's quota, if not the session variable. A binding adds the hint SET_VAR. */
 export type QuotaSource = 'global variable' | 'MEMORY_QUOTA' | 'SET_VAR' | 'binding';
 
+/** How a statement can end because of its quota, the best first. */
+export const QUOTA_OUTCOMES = ['completed', 'spilled', 'cancelled'] as const;
+
+export type QuotaOutcome = (typeof QUOTA_OUTCOMES)[number];
+
+/** What a statement did on the base of a run with `--base`, where the build did otherwise. */
+export interface BaseOutcome {
+  /** How it ended there. */
+  readonly outcome: QuotaOutcome;
+  /** Its quota there, in bytes: clearly smaller than on the build, or larger if it `escapes`. */
+  readonly quotaBytes: number;
+  /** The operators that may cause the difference. */
+  readonly operators: readonly string[];
+  /** Present if it completes in memory on the build. Otherwise it ends worse there. */
+  readonly escapes?: true;
+  /** Present if that operator tracks more memory on the build, even without pressure. */
+  readonly holdsMore?: true;
+}
+
 /** Everything that repeats an execution on an empty database. */
 export interface Scenario {
   /** Statements that create and fill its tables. */
@@ -60,6 +79,10 @@ export interface Scenario {
   readonly eventAt?: number;
   /** The settings that the server needs. */
   readonly server?: ServerSettings;
+  /** Present if it is judged by what it did on another build. It then cannot be reduced. */
+  readonly onBase?: BaseOutcome;
+  /** The operator that is known to hold most of its memory. It then cannot be reduced either. */
+  readonly mustSpill?: string;
 }
 
 /** The scenario with nothing left of its pressure but its quota. */

@@ -8,7 +8,7 @@ const GROUPS = {
   Workload: [],
   Cluster: [],
   'Memory control': ['memory-mix', 'quota-probe'],
-  'Real servers': ['target', 'password-file'],
+  'Real servers': ['target', 'base', 'password-file'],
   'Files and output': ['config', 'no-config', 'out', 'folder', 'json', 'quiet', 'verbose'],
 } as const satisfies Record<string, readonly string[]>;
 

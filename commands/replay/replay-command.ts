@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import { loadExtension } from '../../extensions.ts';
+import type { Bisection } from '../../reports/bug-report/bisect-commands.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { fitted, joined } from '../../reports/terminal/terminal.ts';
 import { renderText } from '../../reports/text/text.ts';
@@ -22,8 +23,10 @@ import { runNamed } from '../shared/saved-run.ts';
  */
 export async function replayCommand(
   run: string | undefined,
-  flags: OutputFlags & OutFlags & { readonly expectFixed?: boolean },
+  flags: OutputFlags & OutFlags & { readonly expectFixed?: boolean; readonly bisect?: Bisection },
 ): Promise<number> {
+  if (flags.bisect)
+    return (await loadExtension('serverFindings')).bisectFinding(run, flags, flags.bisect);
   const concluded = await (await import('../replay/killed-run.ts')).concludeIfKilled(run, flags);
   if (concluded && !concluded.contract?.findings.some(isRepeatable)) {
     printResult(flags, concluded.summary, (look) => renderText(concluded, look));

@@ -24,6 +24,7 @@ import {
   without,
 } from '../../runner/settings/options.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
+import { RUNS_WITH_BASE } from '../../runner/settings/servers-target.ts';
 import {
   SETTING_LIST,
   type SettingName,
@@ -117,7 +118,8 @@ export async function resolveSoak(
   const { timeoutFactor, limits } = target.soak;
   const longestUs = Math.max(runTime.toUs, searchTime.toUs);
   const neededMs = timeoutFactor * (longestUs / 1000) + (limits?.checksMs ?? 0);
-  const timeoutMs = limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, neededMs);
+  const runs = pins.base === undefined ? 1 : RUNS_WITH_BASE;
+  const timeoutMs = limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, runs * neededMs);
   // Seeds on real servers would interfere with each other.
   const jobs = workers ?? (target.isSimulated ? availableParallelism() : 1);
   return { ...place, seeds, range, jobs, queue, target, timeoutMs, forMs, maxUnknown };

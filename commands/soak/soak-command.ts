@@ -51,6 +51,8 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
     ...target.soak.limits,
+    // A seed that is cut short must still have the time for its repetitions.
+    ...(folder.plan.swarm.pins.base !== undefined && { checksMs: timeoutMs }),
   });
   if (!target.isDisposable) {
     const { undoLeftovers } = await loadExtension('serverSoaks');

@@ -29,6 +29,8 @@
  *   with which the core learns about a target, such as which nodes it has.
  * - `findings/` replays a defect that a run has found, measures how often it recurs, and shrinks
  *   it.
+ * - `regressions/` implements `--base`: it repeats what a run has found on a second build, and
+ *   labels it.
  * - `run/` assembles one run from its workload, its fault plan and its observers.
  * - `soak/`, `preflight/` and `export/` implement the commands of those names for real servers.
  *

@@ -8,6 +8,7 @@ import { checkOf } from '../../rules/catalogue/index.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { oneLine } from '../terminal/terminal.ts';
+import { describeLabel } from '../wording/base-answer.ts';
 
 /** `3 findings: 2 new, 1 expected, worst first`. */
 export function findingsHeading(findings: readonly BriefFinding[]): string {
@@ -15,6 +16,8 @@ export function findingsHeading(findings: readonly BriefFinding[]): string {
   const unexpected = findings.filter(({ isExpected }) => !isExpected);
   const known = knownAmong(findings);
   const all = counted(findings.length, 'finding');
+  // The first line of the result has counted the labels.
+  if (findings.some(({ label }) => label)) return `${all}, those that fail first`;
   const order = known === 0 ? ', worst first' : known < findings.length ? ', the others first' : '';
   if (expected.length === 0)
     return `${all}${known === 0 ? '' : `, ${known} known in TiDB`}${order}`;
@@ -37,9 +40,10 @@ function groupText(findings: readonly BriefFinding[], name: string): string {
 export function findingsLines(findings: readonly BriefFinding[] = []): string[] {
   if (findings.length === 0) return [];
   const lines = findings.map(
-    ({ signature, count: times, rate, isExpected, knownDefect, regression }) => {
+    ({ signature, count: times, rate, isExpected, label, knownDefect, regression }) => {
+      const standing = isExpected ? 'expected' : rate && `repeats ${rate.failed} of ${rate.of}`;
       const remarks = [
-        isExpected ? 'expected' : rate && `repeats ${rate.failed} of ${rate.of}`,
+        label ? describeLabel(label) : standing,
         knownDefect && describeKnown(knownDefect),
         regression,
       ].filter(Boolean);
@@ -73,7 +77,7 @@ export function failsOnlyForKnownDefects({
   const theirChecks = failing.map(({ rule }) => checkOf(rule));
   return (
     failing.length > 0 &&
-    failing.every(({ knownDefect }) => knownDefect && !knownDefect.corruptsData) &&
+    failing.every(({ knownDefect, label }) => knownDefect && !knownDefect.corruptsData && !label) &&
     checks.every(({ name, verdict }) => verdict === 'valid' || theirChecks.includes(name))
   );
 }

@@ -80,7 +80,7 @@ test.each([
 ] as const)('a finding with %j has a program, which needs no Wavetank', (steps, code) => {
   expect(reproProgram(finding(steps), ORIGIN)).toMatch(code);
   expect(issueText(finding(steps), ORIGIN)).toMatch(code);
-  expect(issueText(finding(steps), ORIGIN)).not.toContain('npx');
+  expect(withoutBisection(issueText(finding(steps), ORIGIN))).not.toContain('npx');
   expect(reproScript(finding(steps), ORIGIN)).toContain('Run Repro.java instead');
 });
 
@@ -105,7 +105,7 @@ test('plain SQL has no program, and only missing rows need the Wavetank command'
   const timed = finding({ event: 'time limit', eventAt: 5 });
   expect(reproProgram(timed, ORIGIN)).toBeUndefined();
   for (const render of [issueText, reproScript]) {
-    expect(render(timed, ORIGIN)).not.toContain('npx');
+    expect(withoutBisection(render(timed, ORIGIN))).not.toContain('npx');
     expect(render(finding({ lacksRows: true }), ORIGIN)).toContain(ORIGIN.command);
   }
 });
@@ -168,4 +168,24 @@ test.each<[string, Partial<ExecutionRecord>, RegExp]>([
   const [violation = expect.unreachable()] = judge(record);
   const found = finding({}, { ...exampleOf(violation, record), parts: violation });
   expect(issueText(found, ORIGIN)).toMatch(fact);
+});
+
+function withoutBisection(text: string): string {
+  return text.replaceAll(/^.*git bisect .*$/gm, '');
+}
+
+test('a regression against a later release is bisected for its fix', () => {
+  const rates = { build: { failed: 5, of: 5 }, base: { failed: 0, of: 20 } };
+  const label = { name: 'regression', fails: true, repeatedBy: 'script', reason: '' } as const;
+  const [older, newer] = [
+    { path: 'a', version: 'v8.5.0' },
+    { path: 'b', version: 'v8.5.3' },
+  ];
+  const textOf = (build: typeof older, base: typeof older): string =>
+    issueText(
+      { ...finding({}), label: { ...label, ...rates } },
+      { ...ORIGIN, builds: { build, base } },
+    );
+  expect(textOf(newer, older)).toMatch(/bisect start v8.5.3 v8.5.0\n.*--bisect=regression/);
+  expect(textOf(older, newer)).toMatch(/--term-new=fixed v8.5.3 v8.5.0\n.*--bisect=fix/);
 });

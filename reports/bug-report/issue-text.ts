@@ -2,7 +2,9 @@ import { formatSize } from '../../base/size.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { oneLine } from '../terminal/terminal.ts';
+import { describeLabel } from '../wording/base-answer.ts';
 import { asSentence } from '../wording/wording.ts';
+import { bisectCommands } from './bisect-commands.ts';
 import {
   describeIssue,
   describeRate,
@@ -42,8 +44,21 @@ export function issueText(finding: ContractFinding, origin: FindingOrigin): stri
     stack && `Stack:\n\n${fenced(stack)}`,
     '### 4. What is your TiDB version? (Required)',
     fenced(origin.build || origin.version),
+    ...historyParts(finding, origin),
   ];
   return `${parts.filter(Boolean).join('\n\n')}\n`;
+}
+
+function historyParts(finding: ContractFinding, origin: FindingOrigin): string[] {
+  const { label } = finding;
+  const { version, commit } = origin.builds?.base ?? {};
+  const base = [version, commit].filter(Boolean).join(', ') || 'another build';
+  const commands = bisectCommands(finding, origin);
+  const intro = "To find the commit, run this in TiDB's repository, with the path to this folder:";
+  return [
+    ...(label ? [`Compared with ${base}:`, fenced(describeLabel(label))] : []),
+    ...(commands.length > 0 ? [intro, fenced(commands.join('\n'), 'sh')] : []),
+  ];
 }
 
 function stepParts(finding: ContractFinding): string[] {

@@ -1,3 +1,5 @@
+import type { ComparedBuilds } from './base-comparison.ts';
+
 /** The run or sweep that has made a finding. */
 export interface FindingOrigin {
   /** `TiDB v8.5.0`. */
@@ -8,8 +10,12 @@ export interface FindingOrigin {
   readonly isSimulated?: true;
   /** Present for a sweep of `quota`, which has no trace to replay. */
   readonly isSweep?: true;
+  /** Present for a run with `--base`. */
+  readonly builds?: ComparedBuilds;
   /** Its folder, as a word of a shell command. */
   readonly quotedFolder: string;
+  /** The same as an absolute path, for a command in another folder; only with `--base`. */
+  readonly absoluteFolder?: string;
   /** The command that runs all of it again. */
   readonly command: string;
 }

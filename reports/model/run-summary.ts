@@ -6,6 +6,7 @@ import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Violation } from '../../rules/violation.ts';
+import type { BaseComparison } from './base-comparison.ts';
 import type { Coverage } from './coverage.ts';
 import type { ServersSummary } from './real-cluster.ts';
 import type { ResultCounters } from './result-counters.ts';
@@ -36,6 +37,8 @@ export interface RunSummary extends FailureAdvice {
   readonly seed: string;
   /** Seeded defects that were enabled, so that a failure is expected; absent if there are none. */
   readonly seededDefects?: readonly SeededDefect[];
+  /** The comparison with the build that `--base` names; absent without that flag. */
+  readonly base?: BaseComparison;
   /** The main result with its evidence; absent if the run is valid. */
   readonly headline?: Headline;
   /**

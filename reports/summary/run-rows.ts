@@ -3,6 +3,7 @@ import { counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { RunReport } from '../model/run-report.ts';
+import { baseRows } from '../wording/base-answer.ts';
 import { expectedIn } from '../wording/expected.ts';
 import { growthLines, uncheckedLeaks } from '../wording/growth-lines.ts';
 import { wordingOf } from '../wording/target-wording.ts';
@@ -29,12 +30,18 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   });
   // The findings have a list of their own.
   const expected = expectedIn(checks).filter(
-    (one) => !summary.findings?.some(({ signature }) => signature === one),
+    (one) =>
+      !summary.findings?.some(({ signature }) => signature === one) &&
+      !violations.some(({ signature, label }) => label && signature === one),
   );
   const soFar = [
     ...rows.map((row) => withRemarks(row, report)),
     ...rowWith('growth', growthLines(summary.servers?.growth)),
     ...rowWith('expected', [expected.join('; ')]),
+    ...baseRows(
+      summary.base,
+      violations.filter(({ finding }) => !finding),
+    ),
   ];
   if (running) return soFar;
   const unexercised = checks.filter((check) => isNotExercised(check) && !check.isCutShort);

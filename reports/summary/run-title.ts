@@ -12,7 +12,10 @@ import { targetName } from '../wording/target-name.ts';
 export function titleOfRun(summary: RunSummary, target = targetName(summary)): string {
   const lead = describeLead(harmsOfRun(summary.violations ?? []));
   const panic = hasMetKnownPanic(summary) && KNOWN_ISSUE.met;
-  return joined([lead, panic, `${summary.case} on ${target}, seed ${summary.seed}`], '; ');
+  return joined(
+    [lead, summary.base?.answer, panic, `${summary.case} on ${target}, seed ${summary.seed}`],
+    '; ',
+  );
 }
 
 export interface RunLead {

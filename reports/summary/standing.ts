@@ -29,8 +29,9 @@ export function standingOf(report: ReportWithChecks): Standing {
     return { verdict: summary.verdict, sentence: summary.cause, isFinding: false };
   }
   if (summary.verdict === 'valid' && summary.coverage !== undefined) {
+    const accepted = summary.base ? 'no finding fails the run' : 'every violation was expected';
     const hasExpected = report.checks.some(({ expected }) => expected);
-    const sentence = hasExpected ? 'every violation was expected' : NO_VIOLATION;
+    const sentence = hasExpected ? accepted : NO_VIOLATION;
     return { verdict: 'valid', sentence, isFinding: false };
   }
   const sentence = headline?.sentence ?? summary.cause;

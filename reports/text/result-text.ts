@@ -1,5 +1,6 @@
 import { formatCommand } from '../../base/format-command.ts';
 import { clockMs } from '../../base/virtual-time.ts';
+import { bisectCommands } from '../bug-report/bisect-commands.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
@@ -64,10 +65,22 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     Boolean(summary.findings?.length) &&
       !isRunning &&
       findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),
+    ...bisectLines(report),
     summary.servers?.data && `server data: ${summary.servers.data}`,
     summary.report !== '' && `report: ${summary.report}`,
     ...steps.map(({ purpose, command }) => `${purpose}: ${command}`),
   ]);
+}
+
+/** For the worst regression. The bug report of each finding has its own commands. */
+function bisectLines({ contract }: RunReport): string[] {
+  const worst = contract?.findings.find(({ label }) => label?.name === 'regression');
+  if (contract === undefined || worst === undefined) return [];
+  const { origin } = contract;
+  const quotedFolder = origin.absoluteFolder ?? origin.quotedFolder;
+  const commands = bisectCommands(worst, { ...origin, quotedFolder });
+  if (commands.length === 0) return [];
+  return ["To find the commit, in TiDB's repository:", ...commands.map((line) => `  ${line}`)];
 }
 
 /** A short search passes without having met most operators. Other cases do not aim to meet them. */

@@ -33,6 +33,8 @@ import type {
   Series,
 } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
+import type { ComparisonFacts } from '../../reports/wording/base-answer.ts';
+import type { Label } from '../../rules/label.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { ClientReports } from './client-reports.ts';
 import type { Embedding } from './embedding.ts';
@@ -185,6 +187,8 @@ export interface PhasesResult {
   readonly checks: readonly CheckResult[];
   /** The entries of `expected-findings` that would accept their violations. */
   readonly unexpected?: readonly string[];
+  /** Only with `--base`. Each label is under the entry that would accept its violation. */
+  readonly base?: ComparisonFacts & { readonly labels: ReadonlyMap<string, Label> };
   /** How often each kind of schema change has occurred. */
   readonly schemaChanges?: Readonly<Record<string, number>> | undefined;
   readonly tally: Tally;

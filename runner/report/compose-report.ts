@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { quoted } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
@@ -28,6 +29,7 @@ import { acceptableOf } from '../store/acceptable.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import { coverageOf } from '../store/json-fields.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
+import { composeBase } from './compose-base.ts';
 import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeGaps, hasLostTrace } from './compose-gaps.ts';
@@ -101,7 +103,9 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     version: input.version,
     build: result.build ?? '',
     ...(target.isSimulated && { isSimulated: true as const }),
+    ...(result.base && { builds: { build: result.base.build, base: result.base.base } }),
     quotedFolder: quoted(paths.folder),
+    ...(result.base && { absoluteFolder: quoted(resolve(paths.folder)) }),
     command: replay,
   };
   return markPanics({
@@ -183,6 +187,7 @@ function summarize(
     ...(options.bugs.length === 0 ? {} : { seededDefects }),
     ...(headline && { headline }),
     ...(violations.length > 0 && { violations }),
+    ...composeBase(result, violations),
     ...(isWavetankDefect(options, result.checks) && { isWavetankDefect: true }),
     ...(result.unexpected?.length && { unexpected: result.unexpected }),
     ...acceptableOf(result.unexpected, violations),

@@ -20,6 +20,7 @@ import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
 import { assertCounts, targetOf } from '../settings/target.ts';
+import { isVersionOfTiup } from '../settings/tidb-version.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import { DEFAULT_CASE, type RunCommandFlags } from './common-flags.ts';
 import { configFileOf } from './config-file.ts';
@@ -81,10 +82,14 @@ export function locate(name: string): string {
   throw new UsageError(`no file ${name}`);
 }
 
-/** Settings whose nemeses can be found from any folder. */
+/** Settings whose nemeses and base can be found from any folder. */
 export function located(settings: Settings): Settings {
-  const { nemeses } = settings;
-  return nemeses === undefined ? settings : { ...settings, nemeses: nemeses.map(locate) };
+  const { nemeses, base } = settings;
+  return {
+    ...settings,
+    ...(nemeses && { nemeses: nemeses.map(locate) }),
+    ...(base !== undefined && !isVersionOfTiup(base) && { base: resolvePath(base) }),
+  };
 }
 
 /** The settings of the given file, or else of the default file if it exists. */

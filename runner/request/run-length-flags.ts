@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { capabilitiesOf } from '../../cases/index.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import { durationOf } from '../settings/scalar.ts';
@@ -38,6 +39,8 @@ export function withLength(
     return { options: { ...options, ...length }, wallLimitMs };
   }
   // Real servers run on the wall clock, and their faults are validated before the run.
-  const limitUs = wallLimitMs === undefined ? givenUs : Math.round(wallLimitMs * 1000);
+  // The comparison of a search with its base takes as long as the search.
+  const share = options.base !== undefined && capabilitiesOf(options.case).searchesMemory ? 0.5 : 1;
+  const limitUs = wallLimitMs === undefined ? givenUs : Math.round(wallLimitMs * share * 1000);
   return { options: { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) } };
 }

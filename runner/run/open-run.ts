@@ -21,12 +21,30 @@ export interface OpenRun {
   /** Runs the phases. However they end, the cluster is stopped. */
   execute(saveLate: SaveLate): Promise<PhasesResult>;
   readonly explain: ExplainFailure;
+  /** Present if the run has a base. */
+  readonly compare?: CompareWithBase;
 }
+
+export interface CompareRequest {
+  readonly options: RunOptions;
+  say(text: string): void;
+  stopping(): boolean;
+  /** Saves the result that stands if the comparison never ends. */
+  save(result: PhasesResult): Promise<void>;
+}
+
+/** Repeats the violations of a result on its base, and returns the result with their labels. */
+export type CompareWithBase = (
+  result: PhasesResult,
+  request: CompareRequest,
+) => Promise<PhasesResult>;
 
 export interface RunPlacement {
   readonly out: string;
   /** Waits for real servers to become available, and restores them afterwards. */
   readonly isUnattended?: boolean;
+  /** Repeats another run for its comparison with a base, and is not compared itself. */
+  readonly isRepetition?: boolean;
   /** Lets the run use the local cluster of the one before it. */
   readonly keeper?: KeptCluster;
 }

@@ -11,7 +11,7 @@ import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
-import type { ExplainRequest } from './explain-failure.ts';
+import { type ExplainRequest, isInterrupted } from './explain-failure.ts';
 import { rejectOversizedLedger } from './ledger-size.ts';
 import { LiveReport } from './live-report.ts';
 import { type Loaded, loadDefinitions } from './load-definitions.ts';
@@ -83,7 +83,12 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   const { loaded, folder, marker } = started;
 
   const observer = new RunObserver(folder, request);
-  const { input, options, execute, explain } = await openRun(loaded, folder, observer, request);
+  const { input, options, execute, explain, compare } = await openRun(
+    loaded,
+    folder,
+    observer,
+    request,
+  );
   let record = { ...started.record, options };
   const reportOf = (result: PhasesResult): Promise<RunReport> =>
     reportIn({ ...started, record }, observer, input, result);
@@ -92,16 +97,24 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   observer.onEarlyEnd = (end) => {
     record = { ...record, options: stoppedAt(record.options, end) };
   };
-  const result = await execute((...late) =>
+  const executed = await execute((...late) =>
     saveLate(request, { ...started, record }, input, ...late),
   );
   if (input.rate) {
     const caseOverrides = { ...options.caseOverrides, transfersPerSecond: input.rate.settled };
     record = { ...record, options: { ...record.options, caseOverrides } };
   }
-  const write = tolerantWriter(compose(result.checks).verdict, request);
+  const write = tolerantWriter(compose(executed.checks).verdict, request);
   await write(() => observer.close());
   if (observer.hasFailed) record = { ...record, partialHistory: true };
+  const saveSoFar = async (soFar: PhasesResult): Promise<void> => {
+    const draft = await reportOf(soFar);
+    await write(() => folder.writeRecord({ ...record, summary: draft.summary }));
+    request.onVerdict?.(draft.summary);
+    await write(() => render(folder, draft));
+  };
+  const control = { say: progress.say, stopping: () => isInterrupted(request), save: saveSoFar };
+  const result = (await compare?.(executed, { options: record.options, ...control })) ?? executed;
   const report = await reportOf(result);
   marker.releaseSpace();
   // A given plan keeps its `every`, with which the printed command gives the same trace.
@@ -109,7 +122,8 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
     await write(() => folder.write(FILES.plan, writePlan(result.plan)));
   await write(() => folder.writeRecord({ ...record, summary: report.summary }));
   request.onVerdict?.(report.summary);
-  if (request.discardsValid && report.summary.verdict === 'valid') {
+  const hasLabels = report.summary.violations?.some(({ label }) => label);
+  if (request.discardsValid && report.summary.verdict === 'valid' && !hasLabels) {
     return withExistingPage(folder, report);
   }
   await write(() => {

@@ -114,6 +114,10 @@ export interface RunOptions extends NamedEvidence {
   readonly background?: BackgroundWork;
   /** The real servers of the run, without a password; absent: the simulated cluster. */
   readonly target?: string;
+  /** The build with which it is compared: an absolute path, or a version of TiUP. */
+  readonly base?: string;
+  /** Present if its servers are those of that build, as in a repetition. */
+  readonly startsBase?: true;
   readonly passwordFile?: string;
   /** Global variables of a local cluster, each as `name=on` or `name=off`. */
   readonly tidbSwitches?: readonly string[];

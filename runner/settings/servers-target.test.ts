@@ -20,12 +20,13 @@ test.each([
   ],
   ['v9.0.0', ['corrupting upsert', 'missed duplicate', 'incomplete index', 'reversed ranges']],
 ])('a run that expects the known defects avoids those that %s has', (version, defects) => {
-  expect(defectsToAvoid(LOCAL, version, [KNOWN_DEFECTS])).toEqual(defects);
+  expect(defectsToAvoid(LOCAL, version, { expectedFindings: [KNOWN_DEFECTS] })).toEqual(defects);
+  expect(defectsToAvoid(LOCAL, version, { base: 'v8.5.3' })).toEqual(defects);
 });
 
 test('only real servers avoid defects, and only if the known ones are expected', () => {
-  expect(defectsToAvoid(LOCAL, 'v8.5.3', [])).toEqual([]);
-  expect(defectsToAvoid(targetOf({}), 'v8.5.0', [KNOWN_DEFECTS])).toEqual([]);
+  expect(defectsToAvoid(LOCAL, 'v8.5.3', {})).toEqual([]);
+  expect(defectsToAvoid(targetOf({}), 'v8.5.0', { expectedFindings: [KNOWN_DEFECTS] })).toEqual([]);
 });
 
 test('a defect is absent before the release that brought it, and after its fix', () => {

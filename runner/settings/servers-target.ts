@@ -33,6 +33,9 @@ export const AUDITED_SEED_LIMITS: Required<SeedLimits> = {
   checksMs: FINAL_WAITS_US / 1000,
 };
 
+/** With a base, a seed may be compared for as long as it ran, and then be repeated six times. */
+export const RUNS_WITH_BASE = 8;
+
 /** What holds for all real servers, unless `serversNamed` replaces it for their kind. */
 export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> = {
   isSimulated: false,

@@ -20,6 +20,7 @@ export const EVIDENCE_SETTINGS = ['logFiles', 'tmpStoragePaths', 'statusAddresse
 /** Settings that only real servers have. */
 export const TARGET_SETTINGS = [
   'target',
+  'base',
   'passwordFile',
   'tidbSwitches',
   ...EVIDENCE_SETTINGS,
@@ -39,6 +40,7 @@ export const CLUSTER_SETTINGS = [
   'maxReplicas',
   'profile',
   'bugs',
+  'base',
   'tidbSwitches',
   // The quota is a session variable, and the other two are Wavetank's own.
   ...MEMORY_SETTINGS.filter((name) => !['memQuotaBytes', 'onPanic', 'knownPanic'].includes(name)),

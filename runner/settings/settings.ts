@@ -248,6 +248,13 @@ export const SETTINGS = {
     'sim; local to start a real cluster; or mysql://user@host:port, kubernetes:<namespace>/<cluster> ' +
       'or processes:<file>',
   ),
+  base: one(
+    'base',
+    someText('a binary, a folder or a version'),
+    'with --target=local: repeat each finding on this TiDB, and fail only for a regression; ' +
+      'a tidb-server, its folder, or a version that TiUP has installed',
+    { value: '<build>' },
+  ),
   passwordFile: one(
     'password-file',
     someText('a file'),

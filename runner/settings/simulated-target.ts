@@ -22,7 +22,7 @@ export const SIMULATION: RunTarget = {
   faults: 'internal',
   isDisposable: true,
 
-  refusedSettings: [...EVIDENCE_SETTINGS, 'tidbSwitches'],
+  refusedSettings: [...EVIDENCE_SETTINGS, 'base', 'tidbSwitches'],
   savedSettings: [],
   ownSizes: [],
   preset: 'oom',

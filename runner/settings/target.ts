@@ -117,14 +117,14 @@ export function targetOf(subject: { readonly target?: string | undefined }): Run
 
 /**
  * Corrupt rows fail whichever check meets them next, so no list can excuse them afterwards. A run
- * or a soak that expects the known defects of TiDB avoids those that corrupt rows instead.
+ * or a soak that expects the known defects of TiDB, or has a base, avoids those that corrupt rows.
  */
 export function defectsToAvoid(
   { avoidedDefects }: RunTarget,
   version: string | undefined,
-  expectedFindings: readonly string[] = [],
+  { expectedFindings = [], base }: Pick<Settings, 'expectedFindings' | 'base'>,
 ): AvoidedDefect[] {
-  if (!expectedFindings.includes(KNOWN_DEFECTS)) return [];
+  if (base === undefined && !expectedFindings.includes(KNOWN_DEFECTS)) return [];
   const defects = Object.keys(avoidedDefects) as AvoidedDefect[];
   return defects.filter((defect) => avoidedDefects[defect]?.(version));
 }
@@ -154,7 +154,7 @@ export function rejectUnsupported(target: RunTarget, settings: Settings): void {
 }
 
 function whereAccepted(name: SettingName, target: RunTarget): string {
-  if (name === 'tidbSwitches') return '--target=local';
+  if (name === 'tidbSwitches' || name === 'base') return '--target=local';
   if (target === SIMULATION) return '--target';
   if (name === 'bugs') return 'the simulated cluster: leave out this flag or --target';
   if (target === LOCAL) return 'existing servers: leave it out';

@@ -14,6 +14,10 @@ export const TIDB_VERSION: Scalar<string> = {
   parse: (text) => SIMULATED.parse(text) ?? OF_TIUP.exec(text)?.[0],
 };
 
+export function isVersionOfTiup(text: string): boolean {
+  return OF_TIUP.test(text);
+}
+
 /** Throws a `UsageError` for a version that is not simulated. */
 export function simulatedProfile(version: string = DEFAULT_PROFILE): ProfileName {
   const profile = SIMULATED.parse(version);

@@ -10,13 +10,18 @@ import {
 import type { FailureAdvice, RunSummary } from '../../reports/model/run-summary.ts';
 import { rowWith } from '../../reports/summary/result-rows.ts';
 import { expectedIn } from '../../reports/wording/expected.ts';
+import { entryOf, isListed } from '../signatures/entry.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 
 export function expectedOfRun(
-  summary: Pick<RunSummary, 'findings' | 'checks'>,
+  summary: Pick<RunSummary, 'findings' | 'checks' | 'violations'>,
 ): Pick<SeedResult, 'expected' | 'isCutShort' | 'hasOnlyKnownDefects'> {
-  const expected = expectedIn(summary.checks);
+  // The row of the base lists the violations with a label.
+  const labelled = summary.violations?.filter(({ label }) => label).map(entryOf) ?? [];
+  const expected = expectedIn(summary.checks).filter(
+    (signature) => !labelled.some((entry) => isListed(entry, [signature])),
+  );
   return {
     ...(summary.checks.some(({ isCutShort }) => isCutShort) && { isCutShort: true }),
     ...(expected.length > 0 && { expected }),

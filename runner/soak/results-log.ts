@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { BaseComparison } from '../../reports/model/base-comparison.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type { FailureAdvice, Headline } from '../../reports/model/run-summary.ts';
@@ -40,6 +41,8 @@ export interface SeedResult extends FailureAdvice {
   readonly headline?: Headline;
   /** All its violations, or the reason for no verdict; absent if there is neither. */
   readonly violations?: readonly Violation[];
+  /** The comparison with the build that `--base` names; absent without that flag. */
+  readonly base?: BaseComparison;
   /** Identifies the failure; absent if the run has no verdict. */
   readonly signature?: string;
   /** Signatures of its other symptoms; absent if there are none. */

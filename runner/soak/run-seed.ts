@@ -171,6 +171,7 @@ function result(
     command: replayCommand(ran, join(runDir, FILES.plan)),
     runDir,
     ...(summary?.profile && { target: targetName(summary) }),
+    ...(summary?.base && { base: summary.base }),
     ...(summary && expectedOfRun(summary)),
     ...(summary && adviceOf([summary])),
     ...(summary && dimensionsOfRun(summary)),

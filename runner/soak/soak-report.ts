@@ -4,6 +4,7 @@ import { count, counted } from '../../base/counted.ts';
 import { formatCommand, quoted } from '../../base/format-command.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { addCounters, countNames } from '../../checker/counters.ts';
+import type { BaseComparison } from '../../reports/model/base-comparison.ts';
 import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
@@ -11,6 +12,7 @@ import { type RowViolations, violationsByRow } from '../../reports/summary/resul
 import { joined } from '../../reports/terminal/terminal.ts';
 import { hasMetKnownPanic } from '../../reports/wording/panics.ts';
 import type { Violation } from '../../rules/violation.ts';
+import { answerFor } from '../report/compose-base.ts';
 import { labelOf } from '../settings/case-name.ts';
 import { NONE } from '../settings/options.ts';
 import { EXIT } from '../store/exit-code.ts';
@@ -73,6 +75,8 @@ export interface SoakReport {
   readonly harms: readonly HarmSummary[];
   /** Distinct failures: the worst harm first, then new ones, then the most frequent. */
   readonly failures: readonly FailureGroup[];
+  /** The comparison with the build that `--base` names, over all seeds; absent without it. */
+  readonly base?: BaseComparison;
   /** Number of seeds with each signature that the configuration expects; absent if none had one. */
   readonly expected?: Readonly<Record<string, number>>;
   /** Those violations, each with one of its seeds. */
@@ -171,7 +175,6 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const dimensions = dimensionsOfSoak(plan, results);
   const leftOut = leftOutOfSoak(plan, results);
   const endedEarly = results.filter((result) => result.endedEarly).length;
-  const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
   const { failures, harms } = failuresOfSoak(results, {
@@ -208,12 +211,13 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     speedMedian: speeds.length === 0 ? 0 : median(speeds),
     harms,
     failures,
+    ...baseOfSoak(results, violations),
     ...expectedOfSoak(results),
     ...(expectedViolations.length > 0 && { expectedViolations }),
     ...(history && { earlierSoaks: history.soaks }),
     ...(notSeen.length > 0 && { notSeen }),
     ...(tolerance === undefined ? {} : { tolerance }),
-    determinism: { asked: plan.checkDeterminism, compared, mismatches },
+    determinism: { asked: plan.checkDeterminism, compared, mismatches: outcomes.mismatch },
     bound,
     searched: searchedIn(results),
     ...(leftOut && { leftOut }),
@@ -229,6 +233,17 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     index: input.index,
     resume: ending === 'complete' ? '' : resumeCommand(input),
   };
+}
+
+function baseOfSoak(
+  results: readonly SeedResult[],
+  violations: readonly Violation[],
+): Pick<SoakReport, 'base'> {
+  const all = results.flatMap(({ base }) => base ?? []);
+  // If the comparison of one seed is incomplete, so is that of the soak.
+  const shown = all.find(({ incomplete }) => incomplete !== undefined) ?? all.at(-1);
+  const statements = sum(all.map((one) => one.statements ?? 0));
+  return shown ? { base: answerFor({ ...shown, statements }, violations) } : {};
 }
 
 /** Resumes the soak from any working directory. */

@@ -5,6 +5,7 @@ import { describeLead } from '../../reports/failures/describe.ts';
 import { countNovelties } from '../../reports/failures/novelty.ts';
 import { describeChecks, notCheckedRow, rowWith } from '../../reports/summary/result-rows.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
+import { baseRows } from '../../reports/wording/base-answer.ts';
 import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
 import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/wording/target-wording.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
@@ -21,13 +22,21 @@ export function leadOfSoak(report: SoakReport): string {
   const { verdict, harms, failures, earlierSoaks = 0, metKnownPanic } = report;
   const panic = verdict === 'valid' && metKnownPanic && `${KNOWN_ISSUE.met}; ${TO_FAIL_ON_PANIC}`;
   const causes = describeLead([], countNovelties(failures, earlierSoaks > 0));
-  return joined([describeLead(harms), panic, causes], '; ');
+  return joined([describeLead(harms), report.base?.answer, panic, causes], '; ');
 }
 
 /** They add up all seeds, also those that failed. */
 export function rowsOfSoak(report: SoakReport): ResultRow[] {
   const { counters, coverage, target, leftOut, expectedViolations = [] } = report;
-  const remarks = [...rowWith('left out', [leftOut]), ...expectedRows(report)];
+  const compared = [
+    ...report.failures.flatMap(({ violations }) => violations),
+    ...expectedViolations,
+  ];
+  const remarks = [
+    ...rowWith('left out', [leftOut]),
+    ...expectedRows(report),
+    ...baseRows(report.base, compared, report.folder),
+  ];
   if (counters === undefined) return remarks;
   const expectsOnlyOldPanics = target.startsWith(SIMULATED_TIDB) && expectedViolations.length === 0;
   const { rows, gaps } = describeChecks({

@@ -44,6 +44,7 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   // The cluster is to be simulated and healthy.
   bugs: [],
   target: [],
+  base: [],
   passwordFile: [],
   out: [],
   logFiles: [],

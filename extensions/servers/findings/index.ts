@@ -5,5 +5,6 @@
  * commands, and `repeater.ts` runs a script.
  */
 
+export { bisectFinding } from './bisect-finding.ts';
 export { replayFindings } from './replay-findings.ts';
 export { shrinkFindings } from './shrink-findings.ts';

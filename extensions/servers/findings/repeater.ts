@@ -12,6 +12,7 @@ import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { hasGlobalQuota, isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
+import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { Repro } from '../../../reports/bug-report/repro-steps.ts';
 import type { ServerOptions } from '../../../runner/settings/options.ts';
 import { assertHasQuota } from '../connect/server-info.ts';
@@ -107,8 +108,13 @@ export class FindingRepeater {
    * has failed, the usual number is enough.
    *
    * @param watch is told the rate so far
+   * @param isDecided ends the repetitions early
    */
-  async repeat(finding: ContractFinding, watch?: (rate: Rate) => void): Promise<Repeated> {
+  async repeat(
+    finding: ContractFinding,
+    watch?: (rate: Rate) => void,
+    isDecided?: (rate: Rate) => boolean,
+  ): Promise<Repeated> {
     const obstacle = this.obstacleTo(finding);
     if (obstacle !== undefined) return notRepeated(finding, obstacle);
     this.begin();
@@ -118,6 +124,7 @@ export class FindingRepeater {
     const untilUs = this.nowUs() + FAILING_LIMIT_US;
     const isEnough = ({ failed, of }: Rate): boolean => {
       watch?.({ failed, of });
+      if (isDecided?.({ failed, of })) return true;
       return failed === 0 ? of >= needed : of >= REPETITIONS || this.nowUs() > untilUs;
     };
     const repeated = await this.execute(finding, baseline, isEnough, true);
@@ -172,9 +179,8 @@ export class FindingRepeater {
     let example: ExecutionRecord | undefined;
     let obstacle = 'interrupted';
     for (let lost = 0; lost < MAX_LOST && !isEnough(rate) && this.mayGoOn(); ) {
-      const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
+      const record = await this.executeOnce(baseline, isWhole);
       if (record === undefined) break;
-      this.addDamage(record);
       const problems = judge(record);
       const exact = problems.find((problem) => hasSymptomOf(problem, original.parts));
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
@@ -206,6 +212,18 @@ export class FindingRepeater {
     const violations = judge({ ...example, differingValues });
     const { observed } = violations.find((one) => hasSymptomOf(one, finding.parts)) ?? finding;
     return { ...finding, observed };
+  }
+
+  /** Undefined if its tables could not be prepared. */
+  async executeOnce(baseline: Baseline, isWhole = false): Promise<ExecutionRecord | undefined> {
+    const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
+    if (record !== undefined) this.addDamage(record);
+    return record;
+  }
+
+  /** The output of EXPLAIN ANALYZE without pressure; undefined if the statement has none. */
+  analyzedPlan(scenario: Scenario): Promise<QueryResult | undefined> {
+    return this.runner.analyzedPlan(scenario).catch(ignoreFailure);
   }
 
   nowUs(): number {

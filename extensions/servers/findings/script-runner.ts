@@ -34,7 +34,7 @@ import {
 } from '../../../cases/shared/pressure/session-quota.ts';
 import { failureText, ignoreFailure } from '../../../cases/shared/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
-import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { asReference } from '../../../checker/contract/scenario-sql.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
@@ -113,6 +113,12 @@ export class ScriptRunner {
       baseline: { ...script, plan, operators, needBytes, tookUs, result },
       record: { ...record, operators, result: 'reference' },
     };
+  }
+
+  async analyzedPlan(scenario: Scenario): Promise<QueryResult | undefined> {
+    const { scenarios } = this;
+    const explained = await scenarios.explain(scenario);
+    return (await scenarios.analyze(await scenarios.reference(explained, REFERENCE_LIMIT_US))).plan;
   }
 
   /** The names of the columns that the statement returns. */

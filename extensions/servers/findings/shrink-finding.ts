@@ -37,6 +37,8 @@ export const AFTER_BUDGET_US = FINISH_US + RATE_US;
 /** Otherwise TiDB does not sort the rows of a derived table. */
 const KEEP_ORDER = 'SET tidb_remove_orderby_in_subquery = OFF';
 
+const ONLY_WHOLE = 'its right outcome is known only for this script, so it cannot be reduced';
+
 export interface ShrunkFinding extends Repeated {
   readonly candidates: number;
   /** Whether no further reduction fails. */
@@ -62,7 +64,8 @@ export async function shrinkFinding(
   original: ContractFinding,
   limits: ShrinkLimits,
 ): Promise<ShrunkFinding> {
-  const obstacle = repeater.obstacleTo(original);
+  const { onBase, mustSpill } = original.scenario ?? {};
+  const obstacle = (onBase ?? mustSpill) ? ONLY_WHOLE : repeater.obstacleTo(original);
   if (obstacle !== undefined)
     return { ...notRepeated(original, obstacle), candidates: 0, isComplete: false };
   repeater.begin();

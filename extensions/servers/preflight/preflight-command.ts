@@ -12,6 +12,7 @@ import { targetOf } from '../../../runner/settings/target.ts';
 import { EXIT } from '../../../runner/store/exit-code.ts';
 import type { Diagnosis } from '../fault/diagnosis.ts';
 import { realTarget, withNodesOf } from '../real-target.ts';
+import { checkBase } from '../regressions/index.ts';
 import { preflight } from './preflight.ts';
 import { tryCase } from './try-case.ts';
 
@@ -45,6 +46,7 @@ export async function preflightCommand(
   const rows: Diagnosis[] = [];
   try {
     const force = flags.force === true;
+    await checkBase(loaded.options, { say, stopping });
     rows.push(...(await preflight({ ...loaded, target, plan, force, say, stopping })));
     const isUserCase = kindNamed(loaded.options.case) === undefined;
     if (isUserCase && !stopping() && !rows.some(isFailure)) {

@@ -119,7 +119,7 @@ function defectsOfRun(
   version: ServerVersion,
   options: RunOptions,
 ): AvoidedDefect[] {
-  const defects = defectsToAvoid(target, version.name, options.expectedFindings);
+  const defects = defectsToAvoid(target, version.name, options);
   return changesSchema(options) ? defects : defects.filter((one) => one !== 'incomplete index');
 }
 

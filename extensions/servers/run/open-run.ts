@@ -4,6 +4,7 @@
  * and `real-checker.ts` the checks that only real servers have.
  */
 
+import { rmSync } from 'node:fs';
 import { compose } from '../../../checker/checker.ts';
 import type { ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../../reports/model/run-report.ts';
@@ -11,10 +12,16 @@ import type { PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { withFindings } from '../../../runner/report/render.ts';
 import type { ExplainFailure } from '../../../runner/run/explain-failure.ts';
 import { isInterrupted } from '../../../runner/run/explain-failure.ts';
-import type { KeptCluster, OpenCluster, SaveLate } from '../../../runner/run/open-run.ts';
+import type {
+  CompareWithBase,
+  KeptCluster,
+  OpenCluster,
+  SaveLate,
+} from '../../../runner/run/open-run.ts';
 import { execute } from '../../../runner/run/open-run.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
+import { buildsOf, checkBase, comparerOf, SearchSamples } from '../regressions/index.ts';
 import { ClusterKeeper } from '../start/processes/cluster-keeper.ts';
 import { assembleTarget, type RealInput } from './assemble-target.ts';
 
@@ -26,22 +33,39 @@ export function keepCluster(): KeptCluster {
 }
 
 function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
-  return async ({ options, kind }, folder, observer, { isUnattended = false, out }) => {
+  return async ({ options, kind }, folder, observer, placement) => {
+    const { isUnattended = false, isRepetition, out } = placement;
+    const stopping = (): boolean => observer.stopping() || observer.finishing?.() === 'interrupt';
+    // A soak has checked its base before its first seed.
+    if (!isUnattended) await checkBase(options, { say: (text) => observer.say(text), stopping });
+    const builds = options.base === undefined || isRepetition ? undefined : buildsOf(options);
+    const samples = new SearchSamples();
     const open = (): Promise<RealInput> =>
       assembleTarget(options, observer, kind, { isUnattended, out, keeper });
-    const input = await open().catch(async (error: unknown) => {
+    const assembled = await open().catch(async (error: unknown) => {
       // A kept cluster may crash while this run connects to it.
       if (await keeper?.close()) return open();
       throw error;
     });
+    const input = builds ? sampled(assembled, samples) : assembled;
     const executeRun = (saveLate: SaveLate): Promise<PhasesResult> => {
       if (input.fileText === undefined) return executeOnServers(input, folder);
       if (keeper !== undefined) return keepingCluster(input, folder, keeper, saveLate);
       // The failing seeds of one night would fill the disk.
       return isUnattended ? executeOnServers(input, folder) : keepingData(input, folder);
     };
-    return { input, options: input.options, execute: executeRun, explain: explainByScripts };
+    const opened = { input, options: input.options, execute: executeRun };
+    if (builds === undefined) return { ...opened, explain: explainByScripts };
+    const label = comparerOf({ ...input, builds }, samples);
+    const compare: CompareWithBase = async (...run) =>
+      withoutUnneededData(await label(...run), folder);
+    // A reduced script may show an inherited defect with the same signature instead.
+    return { ...opened, explain: async () => undefined, compare };
   };
+}
+
+function sampled(input: RealInput, samples: SearchSamples): RealInput {
+  return { ...input, context: { ...input.context, onSearched: samples.add.bind(samples) } };
 }
 
 function executeOnServers(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
@@ -63,6 +87,15 @@ async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesR
   } finally {
     await cluster.dispose();
   }
+}
+
+/** The data was kept for a run that was invalid until its findings got their labels. */
+function withoutUnneededData(result: PhasesResult, folder: RunFolder): PhasesResult {
+  const { ofServers, checks } = result;
+  const { data, ...summary } = ofServers?.summary ?? {};
+  if (data === undefined || compose(checks).verdict !== 'valid') return result;
+  rmSync(folder.file(FILES.serverData), { recursive: true, force: true });
+  return { ...result, ofServers: { ...ofServers, summary: summary as ServersSummary } };
 }
 
 async function keepingCluster(

@@ -15,6 +15,7 @@ import { assertHasQuota, releaseOf } from '../connect/server-info.ts';
 import { openWorld } from '../open-world.ts';
 import type { RealTarget } from '../real-target.ts';
 import { realTarget, rejectImpossibleFaults, withNodesOf } from '../real-target.ts';
+import { checkBase } from '../regressions/index.ts';
 import { possibleOn } from './generate-on-target.ts';
 import { LOCAL_STORES } from './local-cluster.ts';
 
@@ -51,6 +52,7 @@ export async function supportedByServers(
 
   // A local cluster takes a minute to start, and its files and binaries tell all that is needed.
   rejectImpossibleFaults(target, plan);
+  await checkBase(options, { say: start.say, stopping: () => false });
   const { excludedNemeses: notInMix } = options;
   return {
     ...supported,

@@ -19,9 +19,10 @@ export interface LocalRun {
 
 /** A machine on which `--target=local` finds real or mock servers. */
 export class LocalMachine extends TestMachine {
-  constructor(servers: 'real' | 'mock') {
+  /** @param servers `mock-tidb` has no PD and no TiKV */
+  constructor(servers: 'real' | 'mock' | 'mock-tidb') {
     super();
-    if (servers === 'mock') this.installMocks();
+    if (servers !== 'real') this.installMocks(servers === 'mock' ? COMPONENTS : ['tidb']);
     else for (const name of COMPONENTS) optionalProgram(`${name}-server`, 'put it on the PATH');
   }
 
@@ -69,7 +70,7 @@ export class LocalMachine extends TestMachine {
   }
 
   /** Bundled, because loading TypeScript would take most of each start. */
-  private installMocks(): void {
+  private installMocks(components: readonly string[]): void {
     const outfile = join(this.bin, 'mock-server.mjs');
     const { dirname, url } = import.meta;
     const define = {
@@ -84,7 +85,7 @@ export class LocalMachine extends TestMachine {
       platform: 'node',
       format: 'esm',
     });
-    for (const name of COMPONENTS)
+    for (const name of components)
       this.install(`${name}-server`, `exec '${process.execPath}' '${outfile}' ${name} "$@"`);
   }
 }

@@ -23,6 +23,9 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
     /(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/,
     `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`,
   ],
+  // A memory search then varies no variable that the simulation refuses, and has small tables.
+  [/(?<=SHOW SESSION VARIABLES LIKE ')tidb%/, 'tidb_mem_quota_query'],
+  [/ \+ 100 \* d2\.d .*?(AS i FROM \w+ d0, \w+ d1),.*?\)/, ' $1)'],
   [/TIDB_PARSE_TSO\(\d+\)/, 'NULL'],
 ];
 
@@ -30,7 +33,9 @@ const failpoints = new Map<string, string>();
 
 export async function serveSql(port: number, logFile: string): Promise<void> {
   const [inner = 0] = await freePorts(1);
-  spawn(process.execPath, [PROGRAM, 'serve', `--port=${inner}`, '--seed=1'], { stdio: 'ignore' });
+  const { MOCK_DEFECTS } = process.env;
+  const flags = [`--port=${inner}`, '--seed=1', ...(MOCK_DEFECTS ? [`--bug=${MOCK_DEFECTS}`] : [])];
+  spawn(process.execPath, [PROGRAM, 'serve', ...flags], { stdio: 'ignore' });
   createServer({ noDelay: true }, (client) => {
     const server = connect({ port: inner, host: '127.0.0.1', noDelay: true });
     server.on('error', () => client.destroy()).pipe(client);

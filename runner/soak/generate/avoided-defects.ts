@@ -17,7 +17,7 @@ export const DEFERRED_CHECK_LEFT_OUT =
 export const NO_PREPARED_CACHE = 'tidb_enable_prepared_plan_cache=off';
 
 function avoids({ pins, version }: Swarm, defect: AvoidedDefect): boolean {
-  return defectsToAvoid(targetOf(pins), version, pins.expectedFindings).includes(defect);
+  return defectsToAvoid(targetOf(pins), version, pins).includes(defect);
 }
 
 /** Whoever has set the switches gets them. */

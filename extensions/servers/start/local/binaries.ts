@@ -53,7 +53,7 @@ function suits(installed: string, { version }: ServerBinary): boolean {
     : isSameReleaseLine(installed, version);
 }
 
-function binaryAt(path: string | undefined): ServerBinary | undefined {
+export function binaryAt(path: string | undefined): ServerBinary | undefined {
   return path === undefined ? undefined : { path, version: reportedVersion(path) };
 }
 
@@ -66,9 +66,15 @@ function missing(components: readonly NodeKind[], version: string | undefined): 
   );
 }
 
-function componentsFolder(): string {
+export function componentsFolder(): string {
   const { TIUP_HOME } = process.env;
   return join(TIUP_HOME || join(homedir(), '.tiup'), 'components');
+}
+
+/** The binary of a version that TiUP has installed. */
+export function installedIn(component: NodeKind, version: string): string | undefined {
+  const [folder] = installedVersions(component, version);
+  return folder && inTiup(component, folder);
 }
 
 function inTiup(component: NodeKind, version: string): string | undefined {

@@ -11,7 +11,8 @@ import { BYTES } from '../../../../runner/settings/scalar.ts';
 import { NODE_COUNTS } from '../../../../runner/settings/setting-groups.ts';
 import { SETTINGS } from '../../../../runner/settings/settings.ts';
 import { MAX_COUNT } from '../../process/cluster-file.ts';
-import { findBinaries, type ServerBinary } from './binaries.ts';
+import { baseBinaries } from './base-binaries.ts';
+import { type Binaries, findBinaries, type ServerBinary } from './binaries.ts';
 import { localFileText } from './local-file.ts';
 import type { LocalSettings } from './server-configs.ts';
 import { versionMismatch } from './version-mismatch.ts';
@@ -38,9 +39,7 @@ export interface LocalCluster {
 export function localCluster(options: ServerOptions): LocalCluster {
   const settings: LocalSettings = { ...DEFAULTS, memory: {}, ...options };
   rejectOutOfRange(settings);
-  const binaries = options.isOnlyListed
-    ? PLACEHOLDERS
-    : findBinaries(options.tidbVersion, needsStorage(options, settings));
+  const binaries = options.isOnlyListed ? PLACEHOLDERS : binariesOf(options);
   const { tidb, storage } = binaries;
   rejectMissingVariables(settings, tidb);
   const notices = storage
@@ -59,6 +58,14 @@ export function localCluster(options: ServerOptions): LocalCluster {
     startAdvice: versionMismatch(binaries),
     nodes: topologyOf(storage ? settings : { tidb: 1, tikv: 0, pd: 0 }),
   };
+}
+
+/** Throws a `UsageError` that names the missing ones. */
+export function binariesOf(options: ServerOptions): Binaries {
+  const { tidbVersion, base, startsBase } = options;
+  const settings: LocalSettings = { ...DEFAULTS, memory: {}, ...options };
+  const build = findBinaries(tidbVersion, needsStorage(options, settings));
+  return startsBase && base !== undefined ? baseBinaries(base, build) : build;
 }
 
 /** Memory control is all in TiDB, and commands without a case test only that. */

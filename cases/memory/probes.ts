@@ -1,0 +1,174 @@
+/**
+ * Two rules that a real TiDB shows only for statements whose memory is known in advance. For any
+ * other statement, a reader may hold most of the quota, and the largest session changes all the
+ * time. The simulation audits both rules at every breach.
+ */
+import { SECOND_US } from '../../base/time-units.ts';
+import { type ExecutionRecord, hasDegraded } from '../../checker/contract/execution.ts';
+import { judge } from '../../checker/contract/judge.ts';
+import type { Scenario } from '../../checker/contract/scenario.ts';
+import { Supervisor } from '../shared/pressure/supervisor.ts';
+import { ignoreFailure } from '../shared/responses.ts';
+import type { ScenarioRunner } from './execute/scenario-runner.ts';
+import { type PressureSession, type ServerAccess, TMP_STORAGE_QUOTA } from './server-access.ts';
+
+const SETUP = [
+  'CREATE TABLE probe (id INT PRIMARY KEY)',
+  `INSERT INTO probe VALUES ${Array.from({ length: 64 }, (_, id) => `(${id})`).join(', ')}`,
+  'INSERT INTO probe SELECT 64 + 64 * a.id + b.id FROM probe a, probe b',
+];
+
+/** The reader holds only the ids, and the operator above it 16 MB of these values. */
+const WIDE = "CONCAT(id, REPEAT('x', 4000))";
+const SPILL_QUOTA_BYTES = 4 * 2 ** 20;
+const SMALL_CHUNKS = ['SET tidb_max_chunk_size = 32', 'SET tidb_executor_concurrency = 1'];
+
+/**
+ * TiDB spills an operator that holds a fifth of the quota, or less (`hasEnoughDataToSpill`). These
+ * can spill in every release that has a memory quota for sessions.
+ */
+const SPILLING: Readonly<Record<string, string>> = {
+  Sort: `SELECT id FROM probe ORDER BY ${WIDE}`,
+  HashAgg: `SELECT /*+ HASH_AGG() */ MAX(${WIDE}) > '' FROM probe GROUP BY id DIV 1`,
+  HashJoin: `SELECT /*+ HASH_JOIN(a, b) */ a.id FROM (SELECT id, ${WIDE} AS s FROM probe) a JOIN (SELECT ${WIDE} AS s FROM probe) b ON a.s = b.s`,
+};
+
+/** The largest statement is neither the oldest nor the newest. */
+const HELD_ROWS = [512, 4096, 512];
+
+/** A difference of this factor is beyond what the trackers' estimates can cause. */
+const CLEARLY_LARGER = 2;
+
+const POLLS = 50;
+const PAUSE = 'SELECT SLEEP(0.1)';
+const MIN_SIZE = 'SET GLOBAL tidb_server_memory_limit_sess_min_size';
+
+/**
+ * Runs the probes on a server of Wavetank's own, and resolves to a line that names those which it
+ * could run. Only a violation is reported, so that a probe does not pass for work of the search.
+ */
+export async function runProbes(
+  runner: ScenarioRunner,
+  server: ServerAccess,
+  report: (record: ExecutionRecord) => void,
+): Promise<string> {
+  const records = new Map<string, ExecutionRecord | undefined>();
+  const isPinned = (name: string): boolean => server.fixed?.has(name) === true;
+  const canSpill = !isPinned('tidb_enable_tmp_storage_on_oom') && !isPinned(TMP_STORAGE_QUOTA);
+  for (const [operator, sql] of Object.entries(SPILLING)) {
+    const probe = canSpill ? probeSpill(runner, operator, sql) : undefined;
+    records.set(`the spill of ${operator}`, await probe?.catch(ignoreFailure));
+  }
+  const hasLimit = server.events.includes('server limit');
+  const seen = hasLimit && (await probeServerLimit(runner, server).catch(ignoreFailure));
+  const ofLimit = seen ? { ...seen, ...(await server.aftermath('', seen)) } : undefined;
+  records.set('the victim of the server limit', ofLimit);
+  for (const record of records.values()) if (record && judge(record).length > 0) report(record);
+  const names = (hasRun: boolean): string =>
+    [...records.keys()].filter((name) => (records.get(name) !== undefined) === hasRun).join(', ');
+  const [probed, left] = [names(true), names(false)];
+  return [probed && `probed ${probed}`, left && `not probed: ${left}`].filter(Boolean).join('; ');
+}
+
+async function probeSpill(
+  runner: ScenarioRunner,
+  operator: string,
+  sql: string,
+): Promise<ExecutionRecord | undefined> {
+  const quotaBytes = SPILL_QUOTA_BYTES;
+  const scenario: Scenario = { setup: SETUP, settings: SMALL_CHUNKS, past: [], sql, quotaBytes };
+  const explained = await runner.explain({ ...scenario, mustSpill: operator });
+  if (!explained.operators.includes(operator)) return undefined;
+  const reference = await runner.reference(explained, 10 * SECOND_US);
+  const { record } = await runner.execute(reference, { quotaBytes });
+  return hasDegraded(record) || judge(record).length > 0 ? record : undefined;
+}
+
+/** Three statements sleep while they hold their memory, and then the server exceeds its limit. */
+async function probeServerLimit(
+  { tables }: ScenarioRunner,
+  server: ServerAccess,
+): Promise<ExecutionRecord | undefined> {
+  await tables.prepare({ setup: SETUP });
+  return tables.withSession(async (control) => {
+    // TiDB considers a session only if it was above this size when it allocated.
+    await control.execute(`${MIN_SIZE} = 128`);
+    const held = new Map<string, number>();
+    const running: [PressureSession, Promise<unknown>][] = [];
+    let restore: (() => Promise<void>) | undefined;
+    try {
+      for (const rows of HELD_ROWS) {
+        const session = await server.connect();
+        running.push([session, session.execute(tables.named(holding(rows))).catch(ignoreFailure)]);
+        const bytes = await settledMemory(control, session.observed.id);
+        if (bytes === undefined) return undefined;
+        held.set(session.observed.id, bytes);
+      }
+      restore = await server.tightenMemoryLimit?.(0);
+      const victim = await firstVictim(control, [...held.keys()]);
+      return victim === undefined ? undefined : recordOf(held, victim);
+    } finally {
+      await restore?.().catch(ignoreFailure);
+      for (const [session, response] of running) {
+        await new Supervisor(session.observed).awaitResponse(response, { limitUs: 1 });
+        session.close();
+      }
+      await control.execute(`${MIN_SIZE} = DEFAULT`);
+    }
+  });
+}
+
+function holding(rows: number): string {
+  const sorted = `SELECT id FROM probe WHERE id < ${rows} ORDER BY ${WIDE} LIMIT ${rows}`;
+  return `SELECT SLEEP(60) FROM (${sorted}) q`;
+}
+
+/** Undefined unless it holds its rows, and has stopped allocating. */
+async function settledMemory(control: PressureSession, id: string): Promise<number | undefined> {
+  const sql = `SELECT mem FROM information_schema.processlist WHERE id = ${id}`;
+  const readings: number[] = [];
+  while (readings.length < POLLS) {
+    await control.execute(PAUSE);
+    const bytes = Number((await control.execute(sql)).rows[0]?.[0] ?? 0);
+    if (bytes > 2 ** 20 && readings.at(-1) === bytes && readings.at(-2) === bytes) return bytes;
+    readings.push(bytes);
+  }
+  return undefined;
+}
+
+/** The server goes on to cancel the others, so only the order of its history decides. */
+async function firstVictim(
+  control: PressureSession,
+  ids: readonly string[],
+): Promise<string | undefined> {
+  const sql = 'SELECT processid FROM information_schema.memory_usage_ops_history';
+  for (let polls = 0; polls < POLLS; polls++) {
+    // The limit may cancel this query too, once the others are gone.
+    const { rows = [] } = (await control.execute(sql).catch(ignoreFailure)) ?? {};
+    const victim = rows.map(([id]) => String(id)).find((id) => ids.includes(id));
+    if (victim !== undefined) return victim;
+    await control.execute(PAUSE);
+  }
+  return undefined;
+}
+
+function recordOf(held: ReadonlyMap<string, number>, victim: string): ExecutionRecord {
+  const memoryBytes = held.get(victim) ?? 0;
+  const largest = Math.max(...held.values());
+  const steps = [
+    ...SETUP.map((sql) => `${sql};`),
+    `${MIN_SIZE} = 128;`,
+    '-- Start each of these in a session of its own, a second apart.',
+    ...HELD_ROWS.map((rows) => `${holding(rows)};`),
+    '-- Fill the heap beyond tidb_server_memory_limit, for example with user variables.',
+    'SELECT * FROM information_schema.memory_usage_ops_history;',
+  ];
+  return {
+    sql: steps.join('\n'),
+    quotaBytes: 0,
+    ending: 'cancelled',
+    event: 'server limit',
+    memoryBytes,
+    ...(largest >= CLEARLY_LARGER * memoryBytes && { sparedBytes: largest }),
+  };
+}

@@ -1,0 +1,99 @@
+import { expect, test } from 'vitest';
+import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import type { Baseline } from '../findings/script-runner.ts';
+import { type LabelledFinding, labelByScripts, type ScriptRepeater } from './by-script.ts';
+import { SearchSamples } from './samples.ts';
+
+/** Whether an execution fails, by its statement and by the restarts and executions before it. */
+type Defect = (sql: string, state: { restarts: number; executions: number }) => boolean;
+
+function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
+  const state = { restarts: 0, executions: 0 };
+  return {
+    begin: () => void state.restarts++,
+    baselineOf: async (repro) => obstacle ?? (repro as Baseline),
+    async execute(finding, { scenario }) {
+      const failed = Number(fails(scenario.sql, state));
+      state.executions++;
+      return { rate: { failed, of: 1 }, finding, others: [] };
+    },
+  };
+}
+
+function leakOf(sql: string, ending: ExecutionRecord['ending']): ExecutionRecord {
+  const scenario = { setup: [], settings: [], past: [], sql, quotaBytes: 1 };
+  return { sql, quotaBytes: 1, ending, operators: ['Sort'], leakedFiles: 1, scenario };
+}
+
+async function labelOf(
+  build: ScriptRepeater,
+  base: ScriptRepeater,
+  records = [leakOf('SELECT 1', 'cancelled')],
+): Promise<LabelledFinding | undefined> {
+  const [checker, samples] = [new ContractChecker(), new SearchSamples()];
+  for (const record of records) samples.add(record, checker.add(record, 0));
+  const [finding] = checker.findings() as [ContractFinding];
+  let result: LabelledFinding | undefined;
+  let nowUs = 0;
+  await labelByScripts([[finding, ...samples.furtherScripts(finding)]], {
+    sides: { build, base },
+    untilUs: 60e6,
+    nowUs: () => (nowUs += 1e5),
+    stopping: () => false,
+    labelled(one) {
+      result = one;
+    },
+  });
+  return result;
+}
+
+const [always, never] = [() => repeaterWith(() => true), () => repeaterWith(() => false)];
+
+test('a script that fails on the build alone is a regression', async () => {
+  const { label } = (await labelOf(always(), never())) ?? {};
+  expect(label).toMatchObject({ name: 'regression', fails: true, chance: 0.01 });
+});
+
+test('a script that fails on both is inherited after one repetition on each', async () => {
+  const once = { failed: 1, of: 1 };
+  const { label } = (await labelOf(always(), always())) ?? {};
+  expect(label).toMatchObject({ name: 'inherited', fails: false, build: once, base: once });
+});
+
+test('a script that fails on neither is unconfirmed', async () => {
+  const { label } = (await labelOf(never(), never())) ?? {};
+  expect(label).toMatchObject({ name: 'unconfirmed', fails: false, base: { of: 30 } });
+});
+
+test('a single failure on the build does not fail the run', async () => {
+  const once = repeaterWith((_, { executions }) => executions === 0);
+  const { label } = (await labelOf(once, never())) ?? {};
+  expect(label).toMatchObject({ name: 'unconfirmed', fails: false, build: { failed: 1 } });
+});
+
+test('a failure that a restart removes is no regression', async () => {
+  const damaged = repeaterWith((_, { restarts }) => restarts === 0);
+  expect((await labelOf(damaged, never()))?.label.fails).toBe(false);
+});
+
+test('a regression is found among many inherited executions with its signature', async () => {
+  const inherited = Array.from({ length: 20 }, (_, at) => leakOf(`SELECT ${at}`, 'cancelled'));
+  const records = [...inherited, leakOf('SELECT spilled', 'spilled')];
+  const base = repeaterWith((sql) => sql !== 'SELECT spilled');
+  expect(await labelOf(always(), base, records)).toMatchObject({
+    sql: 'SELECT spilled',
+    label: { name: 'regression', reason: expect.stringContaining('with another script') },
+  });
+});
+
+test('a finding fails if it recurs on the build, and the base cannot run its script', async () => {
+  const { label } =
+    (await labelOf(
+      always(),
+      repeaterWith(() => true, 'syntax error'),
+    )) ?? {};
+  expect(label).toMatchObject({ name: 'unconfirmed', fails: true });
+  expect(label?.reason).toContain('on the base, syntax error');
+});

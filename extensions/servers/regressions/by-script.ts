@@ -1,0 +1,192 @@
+/** Labels findings by executing their scripts on both builds, without faults. */
+import { groupBy } from '../../../base/group-by.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
+import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import type { Label } from '../../../rules/label.ts';
+import type { FindingRepeater, Repeated } from '../findings/repeater.ts';
+import type { Baseline } from '../findings/script-runner.ts';
+import { type BuildRates, decisionOf, labelOfScript, nextSide, shareOf } from './evidence.ts';
+import { onBoth, type Sides } from './sides.ts';
+
+/** Repetitions on the build of a script that has not failed yet. The time left decides. */
+const TRIES = { least: 3, most: 30 };
+
+/** A script that has failed mostly on the build goes on for this long, even after the deadline. */
+const DECISION_US = 120 * SECOND_US;
+
+/** A script that fails less often could not be decided in that time. */
+const LEAST_SHARE = 0.1;
+
+/** After so many failures on the build, both servers are restarted. */
+const FAILURES_BEFORE_RESTART = 2;
+
+export type ScriptRepeater = Pick<FindingRepeater, 'begin' | 'baselineOf' | 'execute'>;
+
+export interface ScriptWork {
+  readonly sides: Sides<ScriptRepeater>;
+  readonly untilUs: number;
+  nowUs(): number;
+  stopping(): boolean;
+  /** Is told each finding once no other script can change its label. */
+  labelled(finding: LabelledFinding): void;
+}
+
+export type LabelledFinding = ContractFinding & { readonly label: Label };
+
+/** @param findings each as a list of the same finding with different scripts, its own first */
+export async function labelByScripts(
+  findings: readonly (readonly ContractFinding[])[],
+  work: ScriptWork,
+): Promise<void> {
+  const scripts = findings.flatMap((own) => own.map((script) => ({ script, own })));
+  // Other server settings need a restart, and other tables take seconds to fill.
+  const queue = [...groupBy(scripts, ({ script }) => environmentOf(script)).values()].flat();
+  const tried = new Map(findings.map((own) => [own, [] as LabelledFinding[]]));
+  for (const [at, { script, own }] of queue.entries()) {
+    const results = tried.get(own) as LabelledFinding[];
+    const leftUs = work.untilUs - work.nowUs();
+    const isKnown = results.some(({ label }) => label.name === 'regression');
+    const isFirst = script === own[0];
+    // Past the deadline, a finding still gets its own script and the least similar one.
+    if (!isKnown && (leftUs > 0 || own.indexOf(script) < 2)) {
+      const shareUs = leftUs / (queue.length - at);
+      const result = await new ScriptTest(script, scripts.length, work).run(shareUs, isFirst);
+      results.splice(isFirst ? 0 : results.length, 0, result);
+    }
+    if (work.stopping()) return;
+    if (queue.findLastIndex((one) => one.own === own) === at) work.labelled(decisive(results));
+  }
+}
+
+function environmentOf({ scenario }: ContractFinding): string {
+  return JSON.stringify([scenario?.server, scenario?.setup]);
+}
+
+/** One regression suffices, however many other scripts with its signature are inherited. */
+function decisive(results: readonly LabelledFinding[]): LabelledFinding {
+  const named = (name: Label['name']) => results.find(({ label }) => label.name === name);
+  const inherited = named('inherited');
+  const failing = named('regression') ?? results.find(({ label }) => label.fails);
+  if (failing === undefined) return inherited ?? (results[0] as LabelledFinding);
+  if (inherited === undefined) return failing;
+  const reason = `${failing.label.reason}, which has this signature with another script`;
+  return { ...failing, label: { ...failing.label, reason } };
+}
+
+/** The repetitions of one script. One statement runs at a time, so both builds see equal load. */
+class ScriptTest {
+  private readonly rates = { build: { failed: 0, of: 0 }, base: { failed: 0, of: 0 } };
+  /** The first repetition that failed on the build. */
+  private example: ContractFinding | undefined = undefined;
+  private readonly seenOnBuild = new Set<string>();
+
+  constructor(
+    private readonly finding: ContractFinding,
+    private readonly scripts: number,
+    private readonly work: ScriptWork,
+  ) {}
+
+  /**
+   * @param shareUs its part of the time that is left
+   * @param isFirst whether it is the finding's own script, which is never tried only once
+   */
+  async run(shareUs: number, isFirst: boolean): Promise<LabelledFinding> {
+    const { rates, work, scripts } = this;
+    const baselines = await this.prepare();
+    if (typeof baselines.build === 'string') return this.result(`on the build, ${baselines.build}`);
+    if (typeof baselines.base === 'string')
+      return this.onBuildAlone(baselines.build, baselines.base);
+    const fromUs = work.nowUs();
+    let hasRestarted = false;
+    while (decisionOf(rates, scripts) === undefined && !work.stopping()) {
+      const side = nextSide(rates);
+      const spentUs = work.nowUs() - fromUs;
+      if (side === 'build' && !isWorthMore(rates, spentUs, shareUs, isFirst ? TRIES.least : 1))
+        break;
+      if (side === 'build' && !hasRestarted && rates.build.failed >= FAILURES_BEFORE_RESTART) {
+        // What earlier statements have left in one process must not pass for a regression.
+        hasRestarted = true;
+        this.restart();
+        await this.prepare();
+      }
+      const obstacle = await this.execute(side, baselines[side] as Baseline);
+      if (obstacle === undefined) continue;
+      if (side === 'base' && rates.base.of === 0)
+        return this.onBuildAlone(baselines.build, obstacle);
+      return this.result(`on the ${side}, ${obstacle}`);
+    }
+    return this.result();
+  }
+
+  /** An obstacle counts only if a restart does not remove it. */
+  private async prepare(): Promise<Sides<Baseline | string>> {
+    const repro = { ...this.finding, scenario: this.finding.scenario as Scenario };
+    return onBoth(async (side) => {
+      const repeater = this.work.sides[side];
+      const first = await repeater.baselineOf(repro);
+      if (typeof first !== 'string' || this.work.stopping()) return first;
+      repeater.begin();
+      return repeater.baselineOf(repro);
+    });
+  }
+
+  private restart(): void {
+    for (const repeater of Object.values(this.work.sides)) repeater.begin();
+  }
+
+  /** Returns why it could not be executed, if it could not. */
+  private async execute(side: keyof Sides, baseline: Baseline): Promise<string | undefined> {
+    const repeated = await this.work.sides[side].execute(
+      this.finding,
+      baseline,
+      ({ of }) => of > 0,
+    );
+    if (repeated.rate.of === 0) return repeated.obstacle ?? 'it could not be executed';
+    const hasFailed = repeated.rate.failed > 0 || (side === 'base' && this.isRenamed(repeated));
+    this.rates[side].of++;
+    if (hasFailed) this.rates[side].failed++;
+    if (side === 'base') return undefined;
+    if (hasFailed) this.example ??= repeated.finding;
+    for (const signature of repeated.others) this.seenOnBuild.add(signature);
+    return undefined;
+  }
+
+  /** A change that renames a function changes the signature of a defect that it has inherited. */
+  private isRenamed({ others }: Repeated): boolean {
+    const { kind, stack, parts } = this.finding;
+    const isFrame = (text: string): boolean => /\w\.\w/.test(text);
+    const isOwn = (one: string): boolean =>
+      one.startsWith(`${kind}: `) && !this.seenOnBuild.has(one);
+    return stack !== undefined && isFrame(parts.symptom) && others.filter(isOwn).some(isFrame);
+  }
+
+  /** The base lacks something that the script uses, so the defect is in code that is new. */
+  private async onBuildAlone(baseline: Baseline, obstacle: string): Promise<LabelledFinding> {
+    const { build } = this.rates;
+    while (build.failed === 0 && build.of < TRIES.least && !this.work.stopping())
+      if ((await this.execute('build', baseline)) !== undefined) break;
+    const result = this.result(`on the base, ${obstacle}`);
+    return { ...result, label: { ...result.label, fails: build.failed > 0 } };
+  }
+
+  private result(obstacle?: string): LabelledFinding {
+    const label = labelOfScript(this.rates, this.scripts);
+    const reason = obstacle === undefined ? label.reason : `${label.reason}; ${obstacle}`;
+    const rate = label.build.of > 0 && { rate: label.build };
+    return { ...(this.example ?? this.finding), ...rate, label: { ...label, reason } };
+  }
+}
+
+function isWorthMore(
+  { build, base }: BuildRates,
+  spentUs: number,
+  shareUs: number,
+  leastTries: number,
+): boolean {
+  if (build.of < leastTries) return true;
+  if (build.failed === 0) return spentUs < shareUs && build.of < TRIES.most;
+  const isPromising = shareOf(build) >= Math.max(LEAST_SHARE, 4 * shareOf(base));
+  if (isPromising) return spentUs < Math.max(shareUs, DECISION_US);
+  return spentUs < shareUs && (base.failed === 0 || build.of < TRIES.most);
+}

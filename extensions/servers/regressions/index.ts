@@ -1,0 +1,13 @@
+/**
+ * `--base`: after its workload, a run repeats what it has found on a second build.
+ *
+ *     the search's executions ─▶ samples.ts ─▶ degradation.ts ─┐
+ *     the findings of the run ─────────────────────────────────┴▶ by-script.ts ─▶ by-seed.ts
+ *
+ * `compare.ts` takes these steps, and `labelled-result.ts` applies their labels to the verdict.
+ * `sides.ts` starts the two builds, and `evidence.ts` has the statistical test.
+ */
+
+export { comparerOf } from './compare.ts';
+export { SearchSamples } from './samples.ts';
+export { buildsOf, checkBase } from './sides.ts';

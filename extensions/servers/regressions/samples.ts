@@ -1,0 +1,129 @@
+/** Keeps the executions of a search that a comparison with the base will repeat. */
+import { cached } from '../../../base/cached.ts';
+import { quotaOutcomeOf } from '../../../checker/contract/degradation.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import type { ContractFinding, ContractViolation } from '../../../checker/contract/finding.ts';
+import { exampleOf } from '../../../checker/contract/finding-groups.ts';
+import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { isAnalyze } from '../../../checker/contract/scenario-sql.ts';
+import { signatureOf, sufficientSignatures } from '../../../checker/contract/signature.ts';
+
+/** The bounds on what is kept, so that it does not grow with the run. */
+const EXAMPLES_KEPT = 64;
+const STATEMENTS_KEPT = 2000;
+
+/** The scripts that are tried for one finding, besides its own. */
+const FURTHER_SCRIPTS = 5;
+
+/** A statement that needs less has no quota that is worth comparing. */
+const LEAST_NEED_BYTES = 256 * 1024;
+
+/** A slower statement would take the time of many others. */
+const LONGEST_SECONDS = 1;
+
+interface Example {
+  readonly violation: ContractViolation;
+  readonly record: ExecutionRecord;
+  readonly traits: readonly string[];
+}
+
+/** A statement without its pressure and its server settings. */
+export interface SampledStatement {
+  readonly scenario: Scenario;
+  readonly operators: readonly string[];
+}
+
+export class SearchSamples {
+  /** By signature, and then by their traits. */
+  private readonly examples = new Map<string, Map<string, Example>>();
+  /** By SQL; null for one that had a violation or was slow. */
+  private readonly statements = new Map<string, SampledStatement | null>();
+
+  add(record: ExecutionRecord, violations: readonly ContractViolation[]): void {
+    const { scenario, operators = [], seconds = 0 } = record;
+    if (scenario === undefined || scenario.lacksRows) return;
+    for (const violation of violations.filter(({ caveat }) => caveat === undefined)) {
+      const kept = cached(this.examples, signatureOf(violation), () => new Map());
+      const traits = traitsOf(record, scenario);
+      if (kept.size < EXAMPLES_KEPT) kept.set(traits.join(), { violation, record, traits });
+    }
+    const { sql, mustSpill } = scenario;
+    if (mustSpill !== undefined) return;
+    if (this.statements.size >= STATEMENTS_KEPT && !this.statements.has(sql)) return;
+    const isPlain = quotaOutcomeOf(record) !== undefined && scenario.event === undefined;
+    if (isPlain && (violations.length > 0 || seconds > LONGEST_SECONDS))
+      this.statements.set(sql, null);
+    else if (isPlain && !this.statements.has(sql) && isWorthComparing(record)) {
+      const { server: _a, referenceSql: _b, ...plain } = withOnlyQuota(scenario);
+      this.statements.set(sql, { scenario: plain, operators });
+    }
+  }
+
+  /** Those that were quick, and broke no rule under a quota alone. */
+  get healthyStatements(): SampledStatement[] {
+    return [...this.statements.values()].filter((one) => one !== null);
+  }
+
+  /** The number of different statements that have shown a finding. */
+  statementsWith(finding: ContractFinding): number {
+    return new Set(this.examplesOf(finding).map(({ record }) => record.sql)).size;
+  }
+
+  /**
+   * The finding with other executions as its example, the least similar first. Two defects can
+   * share a signature, but they seldom need the same operators, events and settings.
+   */
+  furtherScripts(finding: ContractFinding): ContractFinding[] {
+    const all = this.examplesOf(finding);
+    const isOwn = ({ record }: Example): boolean =>
+      record.sql === finding.sql && record.scenario?.event === finding.scenario?.event;
+    const chosen = all.filter(isOwn).slice(0, 1);
+    const further: ContractFinding[] = [];
+    while (further.length < FURTHER_SCRIPTS) {
+      const distance = (one: Example): number =>
+        Math.min(one.traits.length, ...chosen.map((other) => differences(one, other)));
+      const [next] = all.toSorted((a, b) => distance(b) - distance(a));
+      if (next === undefined || distance(next) === 0) break;
+      chosen.push(next);
+      const { stack: _a, plan: _b, output: _c, ...identity } = finding;
+      further.push({ ...identity, ...exampleOf(next.violation, next.record) });
+    }
+    return further;
+  }
+
+  private examplesOf({ signature, alsoSeenAs = [] }: ContractFinding): Example[] {
+    return [...this.examples.values()]
+      .flatMap((kept) => [...kept.values()])
+      .filter(
+        ({ violation }) =>
+          sufficientSignatures(violation).includes(signature) ||
+          violation.former?.some(
+            (name) => signatureOf({ kind: violation.kind, ...name }) === signature,
+          ) ||
+          alsoSeenAs.includes(signatureOf(violation)),
+      );
+  }
+}
+
+function isWorthComparing({ sql, needBytes = 0 }: ExecutionRecord): boolean {
+  return needBytes >= LEAST_NEED_BYTES && !isAnalyze(sql) && !sql.startsWith('EXPLAIN');
+}
+
+function traitsOf(record: ExecutionRecord, scenario: Scenario): string[] {
+  const { operators = [], spilledBy = [], ending } = record;
+  const { sql, event = 'no event', protocol = 'text', settings, server } = scenario;
+  // How a statement ended tells two defects apart better than its plan does.
+  const decisive = [ending, event, `storage ${server?.tmpStorageQuotaBytes !== undefined}`];
+  return [
+    ...decisive.flatMap((trait) => [1, 2, 3].map((copy) => `${trait} ${copy}`)),
+    ...operators,
+    ...spilledBy.map((operator) => `spill of ${operator}`),
+    protocol,
+    settings.join(),
+    sql,
+  ];
+}
+
+function differences(a: Example, b: Example): number {
+  return a.traits.filter((trait) => !b.traits.includes(trait)).length;
+}

@@ -1,0 +1,71 @@
+/** Starts the build and its base, each as a cluster of its own. */
+import { UsageError } from '../../../base/usage-error.ts';
+import type { ComparedBuilds, TestedBuild } from '../../../reports/model/base-comparison.ts';
+import type { ServerOptions } from '../../../runner/settings/options.ts';
+import { FindingRepeater, type RepeatControl } from '../findings/repeater.ts';
+import type { ServerBinary } from '../start/local/binaries.ts';
+import { binariesOf } from '../start/local/local-cluster.ts';
+import { reportedCommit } from '../start/local/reported-version.ts';
+
+export interface Sides<T = FindingRepeater> {
+  readonly build: T;
+  readonly base: T;
+}
+
+export function onBase<Options extends ServerOptions>(options: Options): Options {
+  return { ...options, startsBase: true };
+}
+
+/** Throws a `UsageError` if the base is missing. */
+export function buildsOf(options: ServerOptions): ComparedBuilds {
+  const [build, base] = [binariesOf(options), binariesOf(onBase(options))];
+  return { build: described(build.tidb), base: described(base.tidb) };
+}
+
+function described({ path, version }: ServerBinary): TestedBuild {
+  const commit = reportedCommit(path);
+  return { path, ...(version && { version }), ...(commit && { commit }) };
+}
+
+/** Starts the base once, so that a run does not learn at its end that it has none. */
+export async function checkBase(options: ServerOptions, control: RepeatControl): Promise<void> {
+  if (options.base === undefined) return;
+  const { build, base } = buildsOf(options);
+  control.say(`checking that the base starts: ${base.path}`);
+  if (base.path === build.path) control.say('warning: the base is the build under test');
+  await FindingRepeater.using(forScripts(onBase(options)), quietly(control), async () => {}).catch(
+    (error: unknown) => {
+      if (!(error instanceof UsageError)) throw error;
+      throw new UsageError(`--base: ${base.path} does not start as a TiDB: ${error.message}`);
+    },
+  );
+}
+
+export function usingBoth<T>(
+  options: ServerOptions,
+  control: RepeatControl,
+  work: (sides: Sides) => Promise<T>,
+): Promise<T> {
+  const where = forScripts(options);
+  return FindingRepeater.using(where, quietly(control), (build) =>
+    FindingRepeater.using(onBase(where), quietly(control), (base) => work({ build, base })),
+  );
+}
+
+/** Waits for both even if one throws, so that no server is stopped under a statement. */
+export async function onBoth<T>(work: (side: keyof Sides) => Promise<T>): Promise<Sides<T>> {
+  const [build, base] = [work('build'), work('base')];
+  await Promise.allSettled([build, base]);
+  return { build: await build, base: await base };
+}
+
+/** A script has no faults, and two whole clusters would not fit the machine of one. */
+function forScripts(options: ServerOptions): ServerOptions {
+  if (binariesOf(options).storage === undefined) return options;
+  const { maxReplicas: _, ...rest } = options;
+  return { ...rest, tidb: 1, tikv: 1, pd: 1 };
+}
+
+function quietly(control: RepeatControl): RepeatControl {
+  return { say() {}, stopping: () => control.stopping() };
+}

@@ -1,0 +1,94 @@
+/** The words for a comparison with a base. Runs and soaks share them. */
+import { count, counted } from '../../base/counted.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
+import type { Label } from '../../rules/label.ts';
+import type { Violation } from '../../rules/violation.ts';
+import type { BaseComparison, ComparedBuilds } from '../model/base-comparison.ts';
+import { joined } from '../terminal/terminal.ts';
+
+const SHORT_HASH = 10;
+
+export type ComparisonFacts = ComparedBuilds & Pick<BaseComparison, 'statements' | 'incomplete'>;
+
+/** @param labels one for each distinct finding; undefined for one that was not repeated */
+export function comparisonOf(
+  { build, base, statements, incomplete }: ComparisonFacts,
+  labels: readonly (Label | undefined)[],
+): BaseComparison {
+  const named = (name: Label['name'] | undefined): number =>
+    labels.filter((label) => label?.name === name).length;
+  const [regressions, inherited] = [named('regression'), named('inherited')];
+  const [unconfirmed, unlabelled] = [named('unconfirmed'), named(undefined)];
+  const failing = labels.filter((label) => label?.name === 'unconfirmed' && label.fails).length;
+  const name = nameOfBase({ build, base });
+  const isOpen = incomplete !== undefined || unlabelled + failing > 0;
+  const none = isOpen ? 'no confirmed regression' : 'no regression';
+  const parts = [
+    `${regressions > 0 ? counted(regressions, 'regression') : none} against ${name}`,
+    failing > 0 && `${counted(failing, 'unconfirmed finding')} ${failing > 1 ? 'fail' : 'fails'}`,
+    findingsAre(unlabelled, 'not compared'),
+    findingsAre(inherited, 'inherited'),
+    findingsAre(unconfirmed - failing, 'unconfirmed'),
+    incomplete !== undefined && 'the comparison is incomplete',
+  ];
+  return {
+    name,
+    answer: joined(parts, '; '),
+    build,
+    base,
+    regressions,
+    inherited,
+    unconfirmed,
+    unlabelled,
+    ...(statements && { statements }),
+    ...(incomplete && { incomplete }),
+  };
+}
+
+function findingsAre(findings: number, what: string): string | false {
+  return findings > 0 && `${counted(findings, 'finding')} ${findings > 1 ? 'are' : 'is'} ${what}`;
+}
+
+function nameOfBase({ build, base }: ComparedBuilds): string {
+  const isSameCommit = base.commit === build.commit;
+  if (base.version !== undefined && (base.version !== build.version || isSameCommit))
+    return base.version;
+  return isSameCommit ? base.path : (base.commit?.slice(0, SHORT_HASH) ?? base.path);
+}
+
+/** `regression: failed 5 of 5 times on the build, …; chance of a false alarm at most 1 %`. */
+export function describeLabel({ name, reason, chance }: Label): string {
+  const bound = chance && `chance of a false alarm at most ${Math.ceil(chance * 100)} %`;
+  return joined([`${name}: ${reason}`, bound || ''], '; ');
+}
+
+/**
+ * @param others the violations that no list of findings shows
+ * @param soakFolder the folder in which their runs are
+ */
+export function baseRows(
+  comparison: BaseComparison | undefined,
+  others: readonly Violation[],
+  soakFolder = '',
+): ResultRow[] {
+  if (comparison === undefined) return [];
+  const { base, statements, incomplete } = comparison;
+  const compared = statements
+    ? `${count(statements)} of the search's statements compared under falling quotas`
+    : 'no statement compared under falling quotas';
+  const lines = [
+    `${base.path}; ${incomplete ?? compared}`,
+    ...others.flatMap((violation) => labelLines(violation, soakFolder)),
+  ];
+  return [{ name: 'base', lines }];
+}
+
+function labelLines(violation: Violation, soakFolder: string): string[] {
+  const { signature, variant, finding, label, seed, runDir } = violation;
+  if (label === undefined) return [];
+  const file = finding ? `findings/${variant}/issue.md` : 'report.html';
+  return [
+    `${signature}${seed ? ` in seed ${seed}` : ''} (${describeLabel(label)})`,
+    ...(runDir ? [`${soakFolder}/${runDir}/${file}`] : []),
+  ];
+}

@@ -1,0 +1,20 @@
+/** The outcome of repeating a violation on the tested build and on its base (`--base`). */
+export interface Label {
+  /**
+   * `regression`: it recurs on the build, and not on the base or far less often. `inherited`: the
+   * base has it too. `unconfirmed`: the repetitions show neither.
+   */
+  readonly name: 'regression' | 'inherited' | 'unconfirmed';
+  /** Whether it fails the run. If it does not, the violation also counts as expected. */
+  readonly fails: boolean;
+  /** What was repeated: the script of a finding, or the whole run. */
+  readonly repeatedBy: 'script' | 'seed';
+  /** The repetitions on the build, and those of them that failed. */
+  readonly build: { readonly failed: number; readonly of: number };
+  /** The same for the base. */
+  readonly base: { readonly failed: number; readonly of: number };
+  /** If the repetitions make it fail: an upper bound on the chance of that for equal builds. */
+  readonly chance?: number;
+  /** The evidence, as a clause. */
+  readonly reason: string;
+}
