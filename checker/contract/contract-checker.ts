@@ -95,8 +95,7 @@ const ALL_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
 /** The simulation has checks of its own with these names, so only real servers decide them here. */
 const OF_ACCOUNTING: readonly ContractCheck[] = ['quota.audit', 'quota.tmp-storage'];
 
-const NO_PROCESSLIST =
-  'the tracked memory of no session could be read from PROCESSLIST, which has it from v6.4';
+const NO_PROCESSLIST = 'the tracked memory of no session could be read from PROCESSLIST';
 
 export const CONTRACT_CHECKS = ALL_CHECKS.filter((check) => !OF_ACCOUNTING.includes(check));
 

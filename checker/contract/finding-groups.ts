@@ -1,7 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import type { SignatureParts } from '../../rules/identity.ts';
 import { circumstancesOf } from './circumstances.ts';
-import { type ExecutionRecord, hasDegraded } from './execution.ts';
+import { type ExecutionRecord, hasDegraded, wroteToDisk } from './execution.ts';
 import {
   type ContractFinding,
   type ContractViolation,
@@ -291,7 +291,8 @@ type ExampleFields = Omit<
 /** The parts of a finding that describe one execution. */
 export function exampleOf(violation: ContractViolation, record: ExecutionRecord): ExampleFields {
   const { kind, rule, expected, observed, stack } = violation;
-  const { sql, quotaBytes, diskBytes, plan, scenario, schemaChanges = [] } = record;
+  const { sql, quotaBytes, plan, scenario, schemaChanges = [] } = record;
+  const spill = { operators: record.spilledBy ?? [], bytes: record.diskBytes ?? 0 };
   const isBesideJob = schemaChanges.length > 0;
   return {
     kind,
@@ -301,7 +302,7 @@ export function exampleOf(violation: ContractViolation, record: ExecutionRecord)
     sql,
     quotaBytes,
     circumstances: circumstancesOf(record),
-    ...(diskBytes && { spilledBytes: diskBytes }),
+    ...(wroteToDisk(record) && { spill }),
     ...(plan && { plan }),
     ...(stack && { stack }),
     // A script cannot hold a job in its schema state, and would show nothing without it.

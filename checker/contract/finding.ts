@@ -20,7 +20,7 @@ export type ContractRule =
   | 'servers.no-alarm';
 
 /** The parts of another signature of a violation. Without a kind, it has the violation's. */
-export type FormerName = Pick<SignatureParts, 'symptom' | 'suspects'> & {
+type FormerName = Pick<SignatureParts, 'symptom' | 'suspects'> & {
   readonly kind?: FindingKind;
 };
 
@@ -74,8 +74,8 @@ export interface ContractFinding {
   readonly quotaBytes: number;
   /** What has happened to it, as far as known defects depend on that. */
   readonly circumstances?: readonly Circumstance[];
-  /** Its peak usage of temporary storage in bytes; absent if it is not known to have spilled. */
-  readonly spilledBytes?: number;
+  /** The operators that logged a spill, and the bytes written; absent if it has not spilled. */
+  readonly spill?: { readonly operators: readonly string[]; readonly bytes: number };
   /** Its plan, as EXPLAIN prints it. */
   readonly plan?: string;
   /** The stacks of the panic, the goroutines or the allocation. */

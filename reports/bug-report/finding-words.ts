@@ -1,4 +1,5 @@
 import { counted } from '../../base/counted.ts';
+import { formatSize } from '../../base/size.ts';
 import type { ContractFinding, KnownDefect } from '../../checker/contract/finding.ts';
 import type { Protocol, Scenario, SecondEvent } from '../../checker/contract/scenario.ts';
 import { printsManyRows } from './repro-steps.ts';
@@ -6,6 +7,15 @@ import { printsManyRows } from './repro-steps.ts';
 export function describeRate({ rate, count }: Pick<ContractFinding, 'rate' | 'count'>): string {
   if (rate === undefined) return `seen in ${counted(count, 'execution')}, and not repeated`;
   return `failed in ${rate.failed} of ${counted(rate.of, 'repetition')}`;
+}
+
+/** As a sentence; undefined if its statement is not known to have spilled. */
+export function describeSpill({ spill }: ContractFinding): string | undefined {
+  if (spill === undefined) return undefined;
+  const who = spill.operators.join(' and ') || 'The statement';
+  return spill.bytes > 0
+    ? `${who} had spilled ${formatSize(spill.bytes)} to disk.`
+    : `${who} had begun to spill, but no bytes on disk were reported.`;
 }
 
 export function issueUrl(issue: number): string {

@@ -155,6 +155,11 @@ test.each<[string, Partial<ExecutionRecord>, RegExp]>([
     /other values; sum was 6 instead of 5.*had spilled 9.0 KiB/s,
   ],
   [
+    'a spill that only the log shows',
+    { result: 'different', diskBytes: 0, spilledBy: ['HashAgg'] },
+    /HashAgg had begun to spill/,
+  ],
+  [
     'the limit of the storage, and where to read its usage',
     {
       accounting: {},

@@ -1,4 +1,3 @@
-import { formatSize } from '../../base/size.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { oneLine } from '../terminal/terminal.ts';
@@ -8,6 +7,7 @@ import { bisectCommands } from './bisect-commands.ts';
 import {
   describeIssue,
   describeRate,
+  describeSpill,
   extraStepOf,
   missingPartOf,
   serverNeedOf,
@@ -20,7 +20,7 @@ import { titleOf, triggerOf } from './trigger.ts';
 
 /** `issue.md`: a finding in the four parts of TiDB's template for bug reports. */
 export function issueText(finding: ContractFinding, origin: FindingOrigin): string {
-  const { expected, observed, plan, stack, spilledBytes } = finding;
+  const { expected, observed, plan, stack } = finding;
   const trigger = triggerOf(finding);
   const missing = missingPartOf(finding);
   const parts = [
@@ -38,7 +38,7 @@ export function issueText(finding: ContractFinding, origin: FindingOrigin): stri
     `${asSentence(expected)}.`,
     '### 3. What did you see instead (Required)',
     fenced(observed),
-    spilledBytes && `The statement had spilled ${formatSize(spilledBytes)} to disk.`,
+    describeSpill(finding),
     `${asSentence(describeRate(finding))}.`,
     plan && `Plan:\n\n${fenced(plan)}`,
     stack && `Stack:\n\n${fenced(stack)}`,

@@ -187,7 +187,7 @@ export class FindingRepeater {
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
       if (same !== undefined && rate.failed++ === 0) {
         example = record;
-        const { spilledBytes: _, ...rest } = finding;
+        const { spill: _, ...rest } = finding;
         if (same === exact) finding = { ...rest, ...exampleOf(same, record) };
       }
       if (same !== undefined || record.ending !== 'interrupted') rate.of++;
