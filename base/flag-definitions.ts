@@ -65,7 +65,7 @@ export type FlagDefinition =
       | 'serve']
   | ['isolation', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['jobs', 'text', 'soak' | 'soak merge' | 'shrink' | 'mutants' | 'reproduce'
+  | ['jobs', 'text', 'run' | 'soak' | 'soak merge' | 'shrink' | 'mutants' | 'reproduce'
       | 'worker']
   | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
       | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'

@@ -47,6 +47,10 @@ export function buildProgram(
   withVerbose(withOutput(withYes(withSettings(withRunLength(add('run [case]'))))))
     .description('run a case under faults and check its history')
     .option('--plan <file>', 'inject the faults of this plan file')
+    .option(
+      '--jobs <n>',
+      'memory with --target=local: number of servers to search at a time (default: two per core, as far as memory allows)',
+    )
     .addOption(tied);
   const soak = withYes(withSoakOptions(add('soak [case]')));
   const merge = soak

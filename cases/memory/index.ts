@@ -12,6 +12,9 @@
  * rolled back, so the tables never change. A *scenario* is the list of steps that repeats one
  * execution on an empty database.
  *
+ * With `--jobs`, all this holds for each job, which has a server of its own (`search.ts`). The jobs
+ * record into one history, and share their steering (`shared-search.ts`).
+ *
  * Most executions get their quota from the session variable. The other ways to set a quota are used
  * as follows:
  *
@@ -55,7 +58,8 @@ import type { Deadline } from '../shared/client/deadline.ts';
 import { executeWithRetry } from '../shared/statements/setup.ts';
 import { MemorySearch } from './search.ts';
 import type { SearchKind } from './search-profile.ts';
-import { SEARCH_LIVENESS_US } from './search-profile.ts';
+import { SEARCH_LIVENESS_US, withLongerRounds } from './search-profile.ts';
+import { SharedSearch } from './shared-search.ts';
 
 export interface MemoryOptions {
   /** Statements that are generated per second; undefined: one right after the other. */
@@ -67,7 +71,7 @@ export class MemoryCase implements Case {
   readonly name = 'memory';
   readonly usesServer = true;
   readonly settings: readonly (readonly [string, string])[];
-  private search: MemorySearch | undefined = undefined;
+  private jobs: readonly MemorySearch[] = [];
 
   constructor(private readonly options: MemoryOptions) {
     this.settings = [['transfers-per-second', String(options.transfersPerSecond ?? 'unpaced')]];
@@ -76,27 +80,41 @@ export class MemoryCase implements Case {
   async setup(ctx: CaseContext): Promise<void> {
     if (ctx.server === undefined) throw new Error('the case memory needs access to a TiDB node');
     const { transfersPerSecond: rate, search } = this.options;
-    const client = new Client(ctx, { process: 0, processes: 1, node: 0, spread: false });
-    // Waits until the cluster serves requests.
-    await executeWithRetry(client, 'BEGIN');
-    client.close();
-    const pauseUs = rate ? Math.ceil(SECOND_US / rate) : 0;
-    this.search = new MemorySearch(client, ctx.server, ctx.searchProfile(search), pauseUs);
-    await this.search.setup();
+    const servers = [ctx.server, ...(ctx.furtherServers ?? [])];
+    const pauseUs = rate ? Math.ceil((servers.length * SECOND_US) / rate) : 0;
+    const usual = ctx.searchProfile(search);
+    const profile = servers.length > 1 ? withLongerRounds(usual) : usual;
+    const shared = new SharedSearch(ctx, profile);
+    this.jobs = servers.map((server, at) => {
+      const options = { process: at, processes: servers.length, node: at, spread: false };
+      return new MemorySearch(new Client(ctx, options), server, profile, pauseUs, shared);
+    });
+    await Promise.all(this.jobs.map(setUpJob));
   }
 
   async run(_ctx: CaseContext, deadline: Deadline): Promise<void> {
-    await Promise.race([this.search?.start(deadline), deadline.reached()]);
+    const searching = Promise.all(this.jobs.map((job) => job.start(deadline)));
+    await Promise.race([searching, deadline.reached()]);
   }
 
   async finish(ctx: CaseContext): Promise<void> {
-    const { search } = this;
-    if (search === undefined || !(await proveProgress(search, SEARCH_LIVENESS_US))) return;
-    if (ctx.isVirtual) await search.continueUntilBreach();
-    await search.cleanUp();
+    await Promise.all(this.jobs.map((job) => finishJob(ctx, job)));
   }
 
   checker(): HistoryChecker {
     return new MemoryChecker();
   }
+}
+
+async function setUpJob(job: MemorySearch): Promise<void> {
+  // Waits until the cluster serves requests.
+  await executeWithRetry(job.client, 'BEGIN');
+  job.client.close();
+  await job.setup();
+}
+
+async function finishJob(ctx: CaseContext, job: MemorySearch): Promise<void> {
+  if (!(await proveProgress(job, SEARCH_LIVENESS_US * job.slowdown))) return;
+  if (ctx.isVirtual) await job.continueUntilBreach();
+  await job.cleanUp();
 }

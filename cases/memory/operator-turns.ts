@@ -95,9 +95,11 @@ export class OperatorTurns {
     if (this.due.length === 0)
       this.due = this.choices.some(Object.keys(PATTERNS), SUBJECT_COUNT, SUBJECT_COUNT);
     const subject = this.due.pop() as string;
+    // Another job may begin the next pass while this one waits for its plans.
+    const isLast = this.due.length === 0;
     const found = await this.statementWith(subject, generate, explain);
     if (found !== undefined) this.due = this.due.filter((other) => !hasSubject(found, other));
-    this.hasMetAll ||= this.due.length === 0;
+    this.hasMetAll ||= isLast || this.due.length === 0;
     return found;
   }
 

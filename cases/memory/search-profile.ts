@@ -39,8 +39,8 @@ export interface SearchProfile {
   /** A round has its own server settings. It ends after so many random statements, or that time. */
   readonly statementsPerRound: number;
   readonly roundUs?: number;
-  /** Whether a round has the tables of the previous one; absent: never. */
-  keepsTables?(round: number): boolean;
+  /** Whether a round has the tables of its job's previous round; absent: never. */
+  keepsTables?(round: number, previous: Tables): boolean;
   /** The wait before the first statement, and after one that a fault has prevented. */
   readonly delayUs?: number;
   readonly retryUs?: number;
@@ -65,7 +65,7 @@ const ON_REAL_SERVER: SearchProfile = {
   statementsPerRound: 30,
   roundUs: 90 * SECOND_US,
   // On a slow cluster, filling them takes half as long as a round.
-  keepsTables: (round) => round % 4 > 0 && !hasWideRows(round - 1),
+  keepsTables: (round, previous) => round % 4 > 0 && !previous.large.hasWideRows,
   tables: (choices, _execute, round) =>
     hasWideRows(round)
       ? generateWideTables(choices)
@@ -114,6 +114,19 @@ export function smallSearch(kind: SearchKind): SearchProfile {
 
 export function largeSearch(kind: SearchKind): SearchProfile {
   return { ...ON_REAL_SERVER, isBasic: kind === 'basic' };
+}
+
+/**
+ * A new round costs a restart and new tables. Jobs are in different rounds at the same time, so
+ * with longer rounds the search still meets as many tables and settings as a single job.
+ */
+export function withLongerRounds(profile: SearchProfile): SearchProfile {
+  const { statementsPerRound, roundUs } = profile;
+  return {
+    ...profile,
+    statementsPerRound: 2 * statementsPerRound,
+    ...(roundUs && { roundUs: 2 * roundUs }),
+  };
 }
 
 /** The liveness bound. It covers a statement that hangs at the heal, a restart, and new tables. */

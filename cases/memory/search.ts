@@ -11,7 +11,7 @@ import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { Choices } from '../shared/choices.ts';
+import type { Choices } from '../shared/choices.ts';
 import { CaseClient } from '../shared/client/case-client.ts';
 import type { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
@@ -29,14 +29,12 @@ import {
 import { isMultiplied } from './generate/joins.ts';
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
-import { OperatorTurns } from './operator-turns.ts';
 import { PressureSteps } from './pressure.ts';
 import { runProbes } from './probes.ts';
-import { Rotation } from './rotation.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
-import { Steering } from './steering.ts';
+import { SharedSearch } from './shared-search.ts';
 import { StorageEdge } from './storage-edge.ts';
 
 /** No statement takes more of the run than this, and one that needs half of it once is skipped. */
@@ -55,20 +53,18 @@ interface Round {
   readonly server: ServerSettings;
 }
 
-/** Generates statements, and executes each under many kinds of pressure. */
+/** One job of a search: it generates statements, and executes each under many kinds of pressure. */
 export class MemorySearch extends CaseClient {
   private readonly choices: Choices;
   private readonly runner: ScenarioRunner;
-  private readonly steering: Steering;
-  private readonly rotation: Rotation;
-  /** Absent on the simulation, whose many seeds meet every operator. */
-  private readonly turns: OperatorTurns | undefined;
+  /** See `ServerAccess`. */
+  readonly slowdown: number;
   private readonly attributor: Attributor;
   private damage = new Damage();
   private offers: ServerOffers | undefined = undefined;
   private round: Round | undefined = undefined;
   private keptTables: Tables | undefined = undefined;
-  private roundNumber = 0;
+  private roundNumber: number;
   /** The random statements of this round. */
   private statements = 0;
   private hasBreached = false;
@@ -79,25 +75,26 @@ export class MemorySearch extends CaseClient {
     private readonly server: ServerAccess,
     private readonly profile: SearchProfile,
     private readonly pauseUs: number,
+    private readonly shared: SharedSearch = new SharedSearch(client.ctx, profile),
   ) {
     super('memory-search', client);
-    this.choices = new Choices(this.ctx.rng('memory'));
+    this.choices = shared.choices;
+    this.roundNumber = shared.takeRound();
+    this.slowdown = server.slowdown ?? 1;
     this.runner = new ScenarioRunner({ ...this.ctx, server });
     this.attributor = new Attributor(this.runner, STATEMENT_LIMIT_US / 2, (record) =>
       this.report(record, this.ctx.nowUs()),
     );
-    this.rotation = new Rotation(this.choices);
-    this.turns =
-      this.ctx.isVirtual || profile.isBasic ? undefined : new OperatorTurns(this.choices);
-    this.steering = new Steering(new Choices(this.ctx.rng('memory-steering')));
   }
 
   /** Creates the first tables before the faults begin. Without it, the first statement does. */
   async setup(): Promise<void> {
+    // The settings of later rounds depend on the variables that the server has.
+    if (this.roundNumber > 0) this.offers = await this.readOffers();
     this.round = await this.newRound();
     if (this.roundNumber === 0) await this.probe();
-    await this.runner.tables.prepare({ setup: this.round.tables.setup });
-    this.offers = await this.readOffers();
+    await this.runner.tables.prepare({ setup: this.round.tables.setup, server: this.round.server });
+    this.offers ??= await this.readOffers();
   }
 
   /** After the heal, the server must complete a statement. A real one gets no more pressure. */
@@ -134,12 +131,10 @@ export class MemorySearch extends CaseClient {
         });
         return;
       }
-      const { statementsPerRound, roundUs = Number.POSITIVE_INFINITY, keepsTables } = this.profile;
-      if (this.statements >= statementsPerRound || this.ctx.nowUs() - roundFromUs > roundUs) {
-        this.roundNumber++;
-        this.keptTables = keepsTables?.(this.roundNumber) ? this.round?.tables : undefined;
-        this.statements = 0;
-        this.round = undefined;
+      const { statementsPerRound, roundUs = Number.POSITIVE_INFINITY } = this.profile;
+      const isOverdue = this.ctx.nowUs() - roundFromUs > roundUs * this.slowdown;
+      if (this.statements >= statementsPerRound || isOverdue) {
+        this.endRound();
         roundFromUs = this.ctx.nowUs();
       } else if (excess !== undefined) this.round = undefined;
     }
@@ -149,6 +144,19 @@ export class MemorySearch extends CaseClient {
     const { ctx, runner, server, profile } = this;
     if (ctx.isVirtual || profile.isSmall || profile.isBasic || !server.configure) return;
     ctx.log(await runProbes(runner, server, (record) => this.report(record, ctx.nowUs())));
+  }
+
+  private endRound(): void {
+    const tables = this.round?.tables;
+    this.roundNumber = this.shared.takeRound();
+    this.keptTables =
+      tables && this.profile.keepsTables?.(this.roundNumber, tables) ? tables : undefined;
+    this.statements = 0;
+    this.round = undefined;
+  }
+
+  private get statementLimitUs(): number {
+    return STATEMENT_LIMIT_US * this.slowdown;
   }
 
   private query(sql: string): Promise<QueryResult> {
@@ -178,6 +186,7 @@ export class MemorySearch extends CaseClient {
   /** Whether the statement had a reference result. */
   private async searchStatement(isOver: () => boolean): Promise<boolean> {
     const { ctx, runner, choices } = this;
+    const { rotation, turns } = this.shared;
     const invokedAtUs = ctx.nowUs();
 
     let scenario: Scenario | undefined;
@@ -193,7 +202,7 @@ export class MemorySearch extends CaseClient {
         tmpStorageQuotaBytes && !isBasic && !this.server.resizesStorage && !choices.oneIn(3);
       const input = isSliced ? { ...tables, large: sliceOf(tables) } : tables;
       const generator = { choices, tables: input, hasFullSql, lacksSavepoints, isSmall, isBasic };
-      if (!isBasic) scenario = this.rotation.next(generator, this.offers.variables, server);
+      if (!isBasic) scenario = rotation.next(generator, this.offers.variables, server);
       if (scenario !== undefined) return await this.searchVariant(scenario, isOver);
       const { variables } = this.offers;
       const chosen = await this.chooseStatement(
@@ -221,8 +230,8 @@ export class MemorySearch extends CaseClient {
       return false;
     } finally {
       const isVariant = scenario?.referenceSql !== undefined;
-      const tookUs = Math.min(ctx.nowUs() - invokedAtUs, STATEMENT_LIMIT_US);
-      this.rotation.spend(tookUs, isVariant, this.turns?.hasMetAll !== false);
+      const tookUs = Math.min(ctx.nowUs() - invokedAtUs, this.statementLimitUs);
+      rotation.spend(tookUs, isVariant, turns?.hasMetAll !== false);
       if (!isVariant) this.statements++;
     }
   }
@@ -232,14 +241,14 @@ export class MemorySearch extends CaseClient {
     generate: () => Scenario,
     explain: (scenario: Scenario) => Promise<ExplainedScenario>,
   ): Promise<ExplainedScenario> {
-    const { turns } = this;
+    const { turns, steering } = this.shared;
     const hasTurn = turns !== undefined && (!turns.hasMetAll || this.statements % 2 === 0);
     const inTurn = hasTurn && (await turns.next(generate, explain));
     if (inTurn) return inTurn;
     const candidates: ExplainedScenario[] = [];
     while (candidates.length < this.profile.effortIn(this.roundNumber).candidates)
       candidates.push(await explain(generate()));
-    return this.steering.chooseStatement(candidates);
+    return steering.chooseStatement(candidates);
   }
 
   /** Compares a query with an equivalent one, and then with itself under falling quotas. */
@@ -275,9 +284,10 @@ export class MemorySearch extends CaseClient {
   }
 
   private async applyPressure(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
-    const { ctx, choices, steering, profile } = this;
+    const { ctx, choices, profile } = this;
+    const { steering } = this.shared;
     const steps = this.stepsFor(reference);
-    const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
+    const untilUs = ctx.nowUs() + this.statementLimitUs;
     // Only wide or multiplied rows are enough to show in a profile of the heap.
     const isProfiled =
       this.round?.tables.large.hasWideRows === true || isMultiplied(reference.scenario.sql);
@@ -326,7 +336,7 @@ export class MemorySearch extends CaseClient {
     isOver: () => boolean,
   ): Promise<void> {
     const { ctx } = this;
-    const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
+    const untilUs = ctx.nowUs() + this.statementLimitUs;
     let reference = whole;
     for (let done = 0; done < STORAGE_STEPS && ctx.nowUs() < untilUs && !isOver(); done++) {
       if (edge.rows === undefined) return;
@@ -354,7 +364,8 @@ export class MemorySearch extends CaseClient {
       reference,
       pressure: pressed,
     });
-    return { ...executed, earned: this.steering.learn(record, this.report(record, invokedAtUs)) };
+    const violations = this.report(record, invokedAtUs);
+    return { ...executed, earned: this.shared.steering.learn(record, violations, reference) };
   }
 
   /** Only a record with a violation keeps its plan and its steps, which are most of its size. */

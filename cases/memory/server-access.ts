@@ -24,6 +24,11 @@ export interface ServerAccess {
   readonly resizesStorage?: boolean;
   /** No statement gets a shorter time limit. */
   readonly leastLimitUs?: number;
+  /**
+   * How many times longer its statements take because other jobs share its cores. Time limits grow
+   * by this factor, or the search would drop its heaviest statements, or call them hung.
+   */
+  readonly slowdown?: number;
   connect(): Promise<PressureSession>;
   /**
    * Gives the server these settings, and resolves to whether that restarted it without its tables.

@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import { CoverageMatrix, type MatrixCell } from '../../checker/contract/coverage-matrix.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
@@ -22,8 +23,17 @@ const MAX_PREFERENCE = 3;
 export class Steering {
   private readonly matrix = new CoverageMatrix();
   private readonly seen = new Map<string, number>();
+  /** The signatures that each statement has shown. */
+  private readonly shown = new WeakMap<ExplainedScenario, Set<string>>();
 
-  constructor(private readonly choices: Choices) {}
+  /**
+   * @param avoidsRepeats whether a statement also loses executions for repeating its own finding.
+   *   On a real server, each repeat waits for the hang or the leak again.
+   */
+  constructor(
+    private readonly choices: Choices,
+    private readonly avoidsRepeats: boolean,
+  ) {}
 
   chooseStatement(candidates: readonly ExplainedScenario[]): ExplainedScenario {
     return this.byNovelty(candidates, ({ operators }) => this.noveltyOf(operators, 'quota'));
@@ -40,14 +50,23 @@ export class Steering {
   }
 
   /** Returns the number of further executions that the statement has earned or lost. */
-  learn(record: ExecutionRecord, violations: readonly ContractViolation[]): number {
+  learn(
+    record: ExecutionRecord,
+    violations: readonly ContractViolation[],
+    statement: ExplainedScenario,
+  ): number {
     this.matrix.add(record);
     let change = 0;
     for (const violation of violations) {
-      const count = (this.seen.get(signatureOf(violation)) ?? 0) + 1;
-      this.seen.set(signatureOf(violation), count);
+      const signature = signatureOf(violation);
+      const count = (this.seen.get(signature) ?? 0) + 1;
+      this.seen.set(signature, count);
+      const shown = cached(this.shown, statement, () => new Set<string>());
+      const isRepeat = this.avoidsRepeats && shown.has(signature);
+      shown.add(signature);
       if (count === 1) change += 2;
-      if (count > WELL_KNOWN) change -= violation.kind === 'hang' ? PENALTY.hang : PENALTY.other;
+      if (count > WELL_KNOWN || isRepeat)
+        change -= violation.kind === 'hang' ? PENALTY.hang : PENALTY.other;
     }
     return change;
   }

@@ -28,6 +28,8 @@ export interface CaseContext extends TargetContext {
   readonly liveness: LivenessClock;
   /** A TiDB node with its evidence, for a case that searches for memory defects. */
   readonly server?: ServerAccess | undefined;
+  /** One for each further job of that search. They share no data. */
+  readonly furtherServers?: readonly ServerAccess[] | undefined;
   /** The fault that explains a symptom on any node since that time. */
   excuseFor?(symptom: Symptom, fromUs: number): Excuse | undefined;
   /** Paces the ledger's transfers, where the runner adjusts their rate. */

@@ -24,6 +24,7 @@ import { confirmPressure } from '../shared/confirm.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { printResult } from '../shared/output.ts';
+import { withJobs } from './search-jobs.ts';
 import {
   attachToSupervisor,
   isSupervised,
@@ -37,9 +38,10 @@ const FINISHING = 'finishing the run with all its checks (press Ctrl-C again to 
 /** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
 export async function runCommand(
   caseName: string | undefined,
-  flags: RunCommandFlags,
+  flags: RunCommandFlags & { readonly jobs?: string },
 ): Promise<number> {
-  const { options, out, wallLimitMs } = await resolve(caseName, flags);
+  const { options: resolved, out, wallLimitMs } = await resolve(caseName, flags);
+  const options = withJobs(resolved, flags);
   // A shrunk run, which has a plan, may fail in the checks after its workload.
   if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);

@@ -86,7 +86,14 @@ async function connect(request: WorldRequest, servers: Servers, patienceMs: numb
     const version = await readServerVersion(first);
     source.room = await freeConnections(first, version);
     request.checkServer?.(version, source.room);
-    database = await acquireDatabase(source, address, sessions, isUnattended);
+    database = await acquireDatabase(
+      source,
+      address,
+      servers.areSeparate ? [first] : sessions,
+      isUnattended,
+    );
+    for (const other of servers.areSeparate ? sessions.slice(1) : [])
+      await other.execute(`CREATE DATABASE \`${database.name}\``);
     source.dialect = version.product === 'TiDB' ? 'tidb' : 'mysql';
     if (request.checksTable === true && version.product === 'TiDB') {
       await assertAdminCheck(first, database.ownerTable);

@@ -285,6 +285,7 @@ export class ActiveRun {
       nowUs: () => cluster.nowUs(),
       liveness: this.liveness,
       server: this.input.server,
+      furtherServers: this.input.furtherServers,
       excuseFor: (symptom, fromUs) => this.input.reports?.errors.excuseFor(symptom, fromUs),
       newIndexesOf:
         this.input.schemaChanges && ((table) => this.changer?.newIndexesOf(table) ?? []),

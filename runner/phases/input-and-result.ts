@@ -72,6 +72,7 @@ export interface PhasesInput {
   readonly rate?: RateSearch | undefined;
   /** Only for a case that searches for memory defects. */
   readonly server?: ServerAccess | undefined;
+  readonly furtherServers?: readonly ServerAccess[];
   /** Present if a fault of the run needs the client that changes the schema. */
   readonly schemaChanges?: SchemaAccess | undefined;
   /** Adds faults to the plan as an open-ended run goes on. */

@@ -93,7 +93,7 @@ function collectGarbage(): void {
  * Only Linux counts its page cache as free. `process.availableMemory` counts that of a container as
  * used, and a long run fills it with its own files.
  */
-function freeMemory(resident: number): number {
+export function freeMemory(resident: number): number {
   const ofMachine = process.platform === 'linux' ? freemem() : totalmem() - resident;
   const containerLimit = process.constrainedMemory() || Number.POSITIVE_INFINITY;
   return Math.min(ofMachine, containerLimit - resident);

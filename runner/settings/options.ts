@@ -119,6 +119,8 @@ export interface RunOptions extends NamedEvidence {
   /** Present if its servers are those of that build, as in a repetition. */
   readonly startsBase?: true;
   readonly passwordFile?: string;
+  /** The local servers of a memory search, each with its own job; absent: see `jobsFor`. */
+  readonly jobs?: number;
   /** Global variables of a local cluster, each as `name=on` or `name=off`. */
   readonly tidbSwitches?: readonly string[];
   /** Signatures of violations that do not fail the run. */

@@ -23,10 +23,11 @@ export function replayCommand(given: RunOptions, planFile: string): string {
   const settings: Flags<'run'> = Object.fromEntries(
     changedSettings(options).map(({ name, flag, value }) => [flag, inAnyFolder(name, value)]),
   );
-  const { stopAtUs, plan } = options;
+  const { stopAtUs, plan, jobs } = options;
   return formatCommand('run', [options.case], {
     ...settings,
     'stop-at': stopAtUs === undefined ? undefined : { us: stopAtUs },
+    jobs: jobs?.toString(),
     plan: plan === undefined ? undefined : portablePath(planFile),
     'no-config': true,
   });

@@ -229,7 +229,8 @@ export class ScenarioRunner {
     const asked = { ...withOnlyQuota(given), ...pressure };
     const scenario = { ...asked, quotaBytes: appliedQuotaBytes(asked) };
     await tables.prepare(scenario);
-    const limitUs = Math.max(limits.limitUs, around.server.leastLimitUs ?? 0);
+    const { slowdown = 1, leastLimitUs = 0 } = around.server;
+    const limitUs = Math.max(limits.limitUs * slowdown, leastLimitUs);
     const outcome = await this.observe(scenario, { ...limits, limitUs });
     const { observed } = outcome;
     const { needBytes } = limits;

@@ -6,6 +6,7 @@ import type { QueryResult } from '../../../cluster/shared/session.ts';
 import { executeUnderPressure, type PressureOutcome } from '../../shared/pressure/executor.ts';
 import { areEqual, digestOf, type ResultDigest } from '../../shared/pressure/result-digest.ts';
 import { isCancellation } from '../../shared/pressure/session-quota.ts';
+import { KILL_LIMIT_US } from '../../shared/pressure/supervisor.ts';
 import { ignoreFailure, rollBack } from '../../shared/responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from './ample-quota.ts';
@@ -98,6 +99,7 @@ async function executeOnce(
       ...scenario,
       sql,
       limitUs,
+      killLimitUs: KILL_LIMIT_US * (server.slowdown ?? 1),
       measuresHeap,
       quotaSql: before,
       nextQuotaBytes: AMPLE_QUOTA_BYTES,

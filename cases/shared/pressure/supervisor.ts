@@ -10,7 +10,7 @@ const POLL_US = SECOND_US / 2;
 const RECHECK_US = 10 * SECOND_US;
 
 /** Without goroutine dumps, only time tells a hang from a statement that is slow to stop. */
-const KILL_LIMIT_US = 60 * SECOND_US;
+export const KILL_LIMIT_US: number = 60 * SECOND_US;
 
 /** An interrupted user is waiting. */
 const INTERRUPT_LIMIT_US = 5 * SECOND_US;

@@ -1,7 +1,6 @@
 import { formatFlags } from '../../../base/format-command.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../../cases/index.ts';
-import type { ServerAccess } from '../../../cases/memory/server-access.ts';
 import type { AvoidedDefect } from '../../../cases/shared/target-context.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import { caseFor } from '../../../runner/phases/case-for.ts';
@@ -27,6 +26,7 @@ import type { RealWorld } from '../observe/real-world.ts';
 import { openWorld, type WorldRequest } from '../open-world.ts';
 import { type RealTarget, realTarget, withNodesOf } from '../real-target.ts';
 import { withFittedLoad, withKnownPanic } from '../start/settled-options.ts';
+import { jobsFor, ONE_JOB, type SearchJobs } from './jobs.ts';
 import { RealPhases } from './real-phases.ts';
 
 /** A single client has nobody to conflict with. */
@@ -58,7 +58,11 @@ export async function assembleTarget(
     : undefined;
   const { plan, losses } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
+  // The jobs of a soak are its seeds.
+  const jobs = isUnattended ? ONE_JOB : jobsFor(requested, target);
+  if (jobs.notice !== undefined) say(jobs.notice);
   const world = await openWorld({
+    jobs: jobs.count,
     target,
     passwordFile,
     plan,
@@ -77,7 +81,8 @@ export async function assembleTarget(
       throw error;
     },
   );
-  const options = isUnattended ? withKnownPanic(fitted, world.version) : fitted;
+  const settled = isUnattended ? withKnownPanic(fitted, world.version) : fitted;
+  const options = jobs.count > 1 ? { ...settled, jobs: jobs.count } : settled;
   const workload = caseOnServer(options, kind, world.version, world.source.room, true);
   if (onEmbeddedStore && world.version.hasEmbeddedStore)
     observer.say(`warning: ${onEmbeddedStore}`);
@@ -102,7 +107,7 @@ export async function assembleTarget(
     },
     rate,
     ...panicPolicyOf(options),
-    server: accessFor(workload, world, target, options),
+    ...accessFor(workload, world, target, options, jobs),
     expectedFindings: options.expectedFindings,
     case: workload,
     schemaChanges,
@@ -137,12 +142,18 @@ function accessFor(
   { contract }: RealWorld,
   target: RealTarget,
   options: RunOptions,
-): ServerAccess | undefined {
-  if (capabilitiesOf(workload.name).searchesMemory)
-    return contract?.exclusiveAccess(options.memory);
+  { count, slowdown }: SearchJobs,
+): Pick<PhasesInput, 'server' | 'furtherServers'> {
+  if (contract === undefined) return {};
+  if (capabilitiesOf(workload.name).searchesMemory) {
+    const [server, ...furtherServers] = Array.from({ length: count }, (_, job) =>
+      contract.exclusiveAccess(options.memory, job, slowdown),
+    );
+    return { server, furtherServers };
+  }
   return workload.usesServer && target.isDisposable
-    ? contract?.sharedAccess(options.memory)
-    : undefined;
+    ? { server: contract.sharedAccess(options.memory) }
+    : {};
 }
 
 /**

@@ -5,6 +5,7 @@
  */
 
 import { rmSync } from 'node:fs';
+import { formatFlags } from '../../../base/format-command.ts';
 import { compose } from '../../../checker/checker.ts';
 import type { ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../../reports/model/run-report.ts';
@@ -82,7 +83,9 @@ async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesR
   try {
     const result = await executeOnServers(input, folder);
     if (compose(result.checks).verdict !== 'invalid') return result;
-    const data = await cluster.dispose(folder.file(FILES.serverData));
+    const data = cluster.servers.areSeparate
+      ? `not kept for several jobs: add ${formatFlags({ jobs: 1 })} to keep it`
+      : await cluster.dispose(folder.file(FILES.serverData));
     return data ? withServers(result, { data }) : result;
   } finally {
     await cluster.dispose();

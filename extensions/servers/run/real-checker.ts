@@ -47,7 +47,7 @@ export class RealChecker extends RunChecker {
     const { invokedAtUs: fromUs, completedAtUs: untilUs } = op;
     const record = this.world.contract && comparisonIn(this.input.case.name, op);
     if (record && op.f !== EXECUTION) this.contract.compare(record, untilUs);
-    else if (record && !this.world.contract?.defer({ record, fromUs, untilUs }))
+    else if (record && !this.world.contract?.defer({ record, fromUs, untilUs }, op.process))
       this.contract.observe(record, fromUs, untilUs);
   };
 

@@ -31,6 +31,8 @@ export interface Opening {
   readonly out?: string | undefined;
   /** Only in a soak. */
   readonly keeper?: ClusterKeeper | undefined;
+  /** Starts so many copies of a file's only server, for the jobs of a search; absent: 1. */
+  readonly jobs?: number;
   /** Added to the message of a failed start. */
   readonly startAdvice?: string | undefined;
   say(text: string): void;
@@ -64,6 +66,8 @@ export interface Servers {
   /** Where clients connect. */
   readonly address: Address;
   readonly nodes: readonly Target[];
+  /** Whether they are copies of one server, which share no data. */
+  readonly areSeparate?: boolean;
   /** The readers of their logs, if those are known without `--log`. */
   readonly logs?: readonly ServerLog[];
   readonly pd?: PdApi | undefined;

@@ -44,6 +44,8 @@ export class NodeObserver {
   isSerial = false;
   /** Whether a statement is known to have written a temporary file. */
   hasSpilled = false;
+  /** When the latest statement under pressure had ended, by `performance.now()`. */
+  endedMs = 0;
   /** The ids of Wavetank's connections. */
   private readonly connections = new Set<string>();
   private crash: LoggedPanic | undefined = undefined;
@@ -72,8 +74,10 @@ export class NodeObserver {
   /** What the log and the node itself show of a statement that has just ended. */
   async evidenceOf(connection: string, seen: ExecutionRecord, fromUs = 0): Promise<Aftermath> {
     const { monitor, node, claims, isSerial } = this;
-    if (!hasResult(seen) && (monitor.has('log') || monitor.has('tmpStorage')))
-      await sleep(WORKERS_MS);
+    // The audits of a search have usually taken that time already.
+    const passedMs = isSerial && seen.seconds !== undefined ? performance.now() - this.endedMs : 0;
+    const isSeen = monitor.has('log') || monitor.has('tmpStorage');
+    if (!hasResult(seen) && isSeen && passedMs < WORKERS_MS) await sleep(WORKERS_MS - passedMs);
     const isLost = seen.excuse === undefined && symptomsOf(seen).includes('lost connection');
     const isDown = isLost && node.isExitChecked && !(await this.responds());
     if (seen.ending === 'hung') {
@@ -177,7 +181,7 @@ export class NodeObserver {
     if (!this.isSerial) this.reportLeaks(await this.monitor.leaks(UNATTRIBUTED));
   }
 
-  private async responds(): Promise<boolean> {
+  async responds(): Promise<boolean> {
     const session = await this.node.connect().catch(ignoreFailure);
     session?.close();
     return session !== undefined;

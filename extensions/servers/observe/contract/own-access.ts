@@ -19,7 +19,8 @@ const MIB = 2 ** 20;
 
 /** Bounds of a server that is being made to leak. */
 const TMP_STORAGE_BYTES = 1024 * MIB;
-const MEMORY_BOUND = "tidb_server_memory_limit = '3GB'";
+export const MEMORY_BOUND_BYTES: number = 3072 * MIB;
+const MEMORY_BOUND = `tidb_server_memory_limit = '${MEMORY_BOUND_BYTES / 2 ** 30}GB'`;
 
 /** TiDB accepts no lower limit. */
 const TIGHT_LIMIT_MIB = 512;
@@ -103,15 +104,20 @@ export class OwnAccess extends RealAccess {
   }
 
   /** No other client uses the server. A statement that hangs has a right to its files. */
-  async auditServer({ ending }: ExecutionRecord): Promise<Accounting | undefined> {
-    const kept = inSession(this.node.connect(), (session) => this.diskUsage.kept(session));
+  async auditServer({ ending, leakedFiles }: ExecutionRecord): Promise<Accounting | undefined> {
+    // The figure of a hang is not used, and leaked files have outlasted a wait already.
+    const isSettled = ending === 'hung' || leakedFiles !== undefined;
+    const kept = inSession(this.node.connect(), (session) =>
+      this.diskUsage.kept(session, isSettled),
+    );
     const bytes = await kept.catch(ignoreFailure);
     return bytes === undefined || ending === 'hung' ? undefined : { keptServerDiskBytes: bytes };
   }
 
   override async aftermath(connection: string, record: ExecutionRecord): Promise<Aftermath> {
     const { ending } = record;
-    if (ending === 'disconnected' || ending === 'interrupted') await sleep(EXIT_MS);
+    const mayHaveExited = ending === 'disconnected' || ending === 'interrupted';
+    if (mayHaveExited && !(await this.observer.responds())) await sleep(EXIT_MS);
     const seen = await super.aftermath(connection, record);
     if (seen.crash !== undefined) await sleep(EXIT_MS);
     const message = this.own.takeExit();

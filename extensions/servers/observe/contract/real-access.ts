@@ -19,6 +19,7 @@ export const SESSION_EVENTS: readonly SecondEvent[] = [
 /** A TiDB node for a search that changes only sessions. */
 export class RealAccess implements ServerAccess {
   readonly events: readonly SecondEvent[] = SESSION_EVENTS;
+  slowdown = 1;
   /** Beside other clients: the search's execution, from its first session to its aftermath. */
   private running: Claimant | undefined = undefined;
 

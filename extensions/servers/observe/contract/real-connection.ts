@@ -127,6 +127,7 @@ export class RealConnection implements ObservedConnection {
     this.hasHiddenWorkers = isAnalyze(sql);
     return async () => {
       this.isMeasuring = false;
+      observer.endedMs = performance.now();
       const liveMemory = await endProfile?.();
       const accounting = (readKept && (await readKept())) || {};
       const usage = await readUsage?.();

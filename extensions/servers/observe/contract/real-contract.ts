@@ -34,7 +34,8 @@ interface WatchedServer {
 /** Observes the TiDB servers of a run, for the quota contract. */
 export class RealContract {
   private readonly journal = new TableJournal();
-  private access: RealAccess | undefined = undefined;
+  /** By job. */
+  private readonly exclusive: RealAccess[] = [];
   private hasCollectedLog = false;
 
   private constructor(
@@ -52,11 +53,13 @@ export class RealContract {
   ): Promise<RealContract> {
     assertOneForEach(named, source.nodeCount);
     const ofLateLog = new LogClaims(true);
+    // The jobs of a search run one build, so each need not wait to confirm the same leak or hang.
+    const confirmed = servers.areSeparate ? new Set<string>() : undefined;
     const watch = async (index: number): Promise<WatchedServer> => {
       const node = nodeAt(index);
       const request = { connect: node.connect, own: servers.own?.(index), named, index, positions };
       const evidence = await openEvidence(request);
-      const monitor = new ServerMonitor<ExecutionRecord>(evidence);
+      const monitor = new ServerMonitor<ExecutionRecord>(evidence, undefined, confirmed);
       const status = evidence.status && new StatusPort(evidence.status.address);
       await monitor.ignorePresent();
       const hasLateLog = !monitor.has('log') && servers.logs !== undefined;
@@ -94,16 +97,18 @@ export class RealContract {
     return new RealAccess(node, observer, pinnedSettings(memory));
   }
 
-  /** The first server, for a caller that runs one statement at a time. */
-  exclusiveAccess(memory: RunOptions['memory']): RealAccess {
-    const [{ request, node, observer }] = this.watched;
+  /** The server of a job, for a caller that runs one statement at a time. */
+  exclusiveAccess(memory: RunOptions['memory'], job = 0, slowdown = 1): RealAccess {
+    const { request, node, observer } = this.watched[job] as WatchedServer;
     const reopen = async (): Promise<void> =>
       observer.monitor.switchTo(await openEvidence(request));
     observer.isSerial = true;
-    this.access = request.own
+    const access = request.own
       ? new OwnAccess(node, observer, this.source.database, request.own, reopen, memory)
       : new RealAccess(node, observer, pinnedSettings(memory));
-    return this.access;
+    access.slowdown = slowdown;
+    this.exclusive[job] = access;
+    return access;
   }
 
   /** Nothing tells which address belongs to which of these logs, so one observer takes them all. */
@@ -118,8 +123,10 @@ export class RealContract {
   }
 
   /** Returns whether a record of the search must wait for the log. `collect` then reports it. */
-  defer(ofSearch: TimedRecord): boolean {
-    const { observer } = this.watched.at(this.access ? 0 : -1) as WatchedServer;
+  defer(ofSearch: TimedRecord, job = 0): boolean {
+    const { observer } = this.watched.at(
+      this.exclusive.length > 0 ? job % this.exclusive.length : -1,
+    ) as WatchedServer;
     return observer.claims.defer(ofSearch);
   }
 
@@ -134,9 +141,10 @@ export class RealContract {
 
   /** Of each kind of evidence, the state of the server that shows the least. */
   sources(): Sources {
-    const all = this.access
-      ? [this.access.sources]
-      : this.watched.map(({ observer }) => observer.monitor.sources(false));
+    const all =
+      this.exclusive.length > 0
+        ? this.exclusive.map(({ sources }) => sources)
+        : this.watched.map(({ observer }) => observer.monitor.sources(false));
     const least = (name: keyof Sources): Sources['log'] =>
       all.map((sources) => sources[name]).find(({ state }) => state !== 'examined') ?? {
         state: 'examined',

@@ -72,13 +72,14 @@ export class ServerMonitor<Origin> {
   private orphanedMs = new Map<string, number>();
   /** The files and workers of the latest look that are neither old nor reported. */
   private undecided: readonly string[] = [];
-  private readonly confirmed = new Set<string>();
   private readonly caveats: { tmpStorage?: string; statusPort?: string } = {};
   private hasDump = false;
 
+  /** @param confirmed the places at which a leak or a hang has outlasted the full patience */
   constructor(
     private evidence: EvidenceSources,
     private readonly patience: Patience = PATIENCE,
+    private readonly confirmed: Set<string> = new Set(),
   ) {}
 
   get logs(): readonly ServerLog[] {

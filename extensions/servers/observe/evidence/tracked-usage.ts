@@ -44,8 +44,9 @@ async function keptSince(
   before: Figures,
   read: () => Promise<Figures | undefined>,
   rules = [keptOf],
+  isSettled = false,
 ): Promise<Figures | undefined> {
-  const pausesMs = [...SETTLING_PAUSES_MS];
+  const pausesMs = isSettled ? [] : [...SETTLING_PAUSES_MS];
   for (;;) {
     const kept = (await read())?.map((now, at) => (rules[at] ?? keptOf)(now, before[at] ?? 0));
     const pauseMs = pausesMs.shift();
@@ -85,15 +86,23 @@ const SERVER_DISK_USAGE = 'SELECT disk_usage FROM information_schema.memory_usag
 export class ServerDiskUsage {
   private bytes = 0;
 
-  /** What the server has kept since the last call; undefined if it does not tell. */
-  async kept(reader: Session): Promise<number | undefined> {
+  /**
+   * What the server has kept since the last call; undefined if it does not tell.
+   *
+   * @param isSettled whether no worker can release bytes any more, so that one reading decides
+   */
+  async kept(reader: Session, isSettled = false): Promise<number | undefined> {
     const before = this.bytes;
     const [kept] =
-      (await keptSince([before], async () => {
-        const figures = await figuresOf(reader, SERVER_DISK_USAGE);
-        this.bytes = figures?.[0] ?? before;
-        return figures;
-      })) ?? [];
+      (await keptSince(
+        [before],
+        async () => {
+          const figures = await figuresOf(reader, SERVER_DISK_USAGE);
+          this.bytes = figures?.[0] ?? before;
+          return figures;
+        },
+        isSettled,
+      )) ?? [];
     return kept;
   }
 }

@@ -42,15 +42,14 @@ export function localCluster(options: ServerOptions): LocalCluster {
   const binaries = options.isOnlyListed ? PLACEHOLDERS : binariesOf(options);
   const { tidb, storage } = binaries;
   rejectMissingVariables(settings, tidb);
+  const forCluster = hasJobs(options) ? '' : '; for a cluster: tiup install pd tikv';
   const notices = storage
     ? [
         `starting ${settings.pd} × ${describe(storage.pd)}`,
         `starting ${settings.tikv} × ${describe(storage.tikv)}`,
         `starting ${settings.tidb} × ${describe(tidb)}`,
       ]
-    : [
-        `starting ${describe(tidb)} alone, on its embedded storage; for a cluster: tiup install pd tikv`,
-      ];
+    : [`starting ${describe(tidb)} alone, on its embedded storage${forCluster}`];
   return {
     fileText: localFileText(binaries, settings),
     tidbVersion: tidb.version,
@@ -62,10 +61,24 @@ export function localCluster(options: ServerOptions): LocalCluster {
 
 /** Throws a `UsageError` that names the missing ones. */
 export function binariesOf(options: ServerOptions): Binaries {
-  const { tidbVersion, base, startsBase } = options;
+  const { base, startsBase } = options;
   const settings: LocalSettings = { ...DEFAULTS, memory: {}, ...options };
-  const build = findBinaries(tidbVersion, needsStorage(options, settings));
+  const build = binariesOfBuild(options, settings);
   return startsBase && base !== undefined ? baseBinaries(base, build) : build;
+}
+
+function hasJobs({ jobs = 1 }: ServerOptions): boolean {
+  return jobs > 1;
+}
+
+/** Jobs run on embedded storage, and so does the repetition of their findings. */
+function binariesOfBuild(options: ServerOptions, settings: LocalSettings): Binaries {
+  const isCluster = needsStorage(options, settings);
+  if (!hasJobs(options)) return findBinaries(options.tidbVersion, isCluster);
+  if (!isCluster) return { tidb: findBinaries(options.tidbVersion, false).tidb };
+  throw new UsageError(
+    '--jobs: each job has one TiDB on embedded storage: leave out this flag, or the settings of the cluster',
+  );
 }
 
 /** Memory control is all in TiDB, and commands without a case test only that. */

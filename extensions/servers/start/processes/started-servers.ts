@@ -52,7 +52,10 @@ export class StartedServers implements Servers {
   private initial: InitialState | undefined = undefined;
   private isReset = false;
 
-  private constructor(private readonly group: ServerGroup) {
+  private constructor(
+    private readonly group: ServerGroup,
+    readonly areSeparate: boolean,
+  ) {
     const { file } = group;
     this.file = file;
     this.pd = group.pd;
@@ -68,10 +71,10 @@ export class StartedServers implements Servers {
 
   /** Rejects with `Interrupted` as soon as the user stops the start. */
   static async start(file: ClusterFile, opening: Opening): Promise<StartedServers> {
-    const { say, stopping = () => false } = opening;
+    const { say, stopping = () => false, jobs = 1 } = opening;
     const killed = killOrphans();
     if (killed > 0) say(`killed ${killed} servers that an earlier run left running`);
-    const all = new StartedServers(await ServerGroup.of(file));
+    const all = new StartedServers(await ServerGroup.of(withCopies(file, jobs)), jobs > 1);
     const over = new AbortController();
     try {
       await Promise.race([all.setUp(opening, over.signal), interruption(stopping, over.signal)]);
@@ -124,7 +127,7 @@ export class StartedServers implements Servers {
         if (failure !== undefined)
           throw new ConnectionLost(`${server.name} did not restart: ${failure}`);
         // With other servers beside it, the data is in TiKV.
-        const isEmptied = this.servers.length === 1;
+        const isEmptied = this.servers.length === 1 || this.areSeparate;
         await this.executeAll([...(isEmptied ? this.file['set-up'] : []), sql], port);
         return isEmptied;
       },
@@ -247,7 +250,7 @@ export class StartedServers implements Servers {
   }
 
   private async setUp(opening: Opening, over: AbortSignal): Promise<void> {
-    for (const group of startGroups(this.servers)) {
+    for (const group of this.areSeparate ? [this.servers] : startGroups(this.servers)) {
       await Promise.all(group.map((server) => this.startFirst(server, opening)));
       if (this.pd && group[0]?.setup.component === 'pd') await untilPdServes(this.pd, over);
     }
@@ -259,9 +262,11 @@ export class StartedServers implements Servers {
       this.initial = await inSession(this.connect(), (session) =>
         InitialState.read(session, pd),
       ).catch(() => undefined);
-    await this.executeAll(this.file['set-up']).catch((error: Error) => {
-      throw new UsageError(`--target: set-up: ${error.message}`);
-    });
+    for (const { port } of this.areSeparate ? address.servers : address.servers.slice(0, 1)) {
+      await this.executeAll(this.file['set-up'], port).catch((error: Error) => {
+        throw new UsageError(`--target: set-up: ${error.message}`);
+      });
+    }
   }
 
   private executeAll(statements: readonly string[], port?: number): Promise<void> {
@@ -274,6 +279,13 @@ export class StartedServers implements Servers {
     const limits = { connectTimeout: SET_UP_LIMIT_MS, statementTimeout: SET_UP_LIMIT_MS };
     return openSession(port, this.file.user, limits);
   }
+}
+
+function withCopies(file: ClusterFile, copies: number): ClusterFile {
+  const kinds = Object.entries(file.servers).map(
+    ([name, kind]) => [name, { ...kind, count: kind.count * copies }] as const,
+  );
+  return { ...file, servers: Object.fromEntries(kinds) };
 }
 
 /** Rejects when the user interrupts the start; resolves when the start is over. */

@@ -1,0 +1,64 @@
+/**
+ * The memory search of this build and of another, in turn, on the `tidb-server` of the PATH.
+ *
+ *     BASELINE=../0.8.0/dist/bundle/cli.js npm run bench -- long-search
+ *
+ * `SEARCH_TIME` (10m) is the length of each search, and `SEARCH_SEEDS` (1,2) has a seed for each
+ * pair of them. Each figure is the mean over the seeds.
+ */
+
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { builtFile } from '../../../package-root.ts';
+import type { RunReport } from '../../../reports/model/run-report.ts';
+import { readHistory } from '../../../runner/store/history-files.ts';
+import type { Figures } from '../../../tools/bench/figures.ts';
+import { RATE, searchFigures } from './search-figures.ts';
+
+export async function measure(): Promise<Figures> {
+  const { BASELINE, SEARCH_TIME = '10m', SEARCH_SEEDS = '1,2' } = process.env;
+  if (!BASELINE) throw new Error('set BASELINE to the dist/bundle/cli.js of the other build');
+  const seeds = SEARCH_SEEDS.split(',');
+  const builds = [
+    { name: 'baseline', program: resolve(BASELINE), means: new Map<string, number>() },
+    { name: 'this build', program: builtFile('cli.js'), means: new Map<string, number>() },
+  ] as const;
+  for (const [turn, seed] of seeds.entries()) {
+    for (const { program, means } of turn % 2 === 0 ? builds : builds.toReversed()) {
+      for (const [figure, value] of Object.entries(await search(program, seed, SEARCH_TIME)))
+        means.set(figure, (means.get(figure) ?? 0) + value / seeds.length);
+    }
+  }
+  const [baseline, own] = builds;
+  const figures = new Set([...baseline.means.keys(), ...own.means.keys()]);
+  return Object.fromEntries([
+    [`${RATE}, ratio`, Number(own.means.get(RATE)) / Number(baseline.means.get(RATE))],
+    ...[...figures].flatMap((figure) =>
+      builds.map(({ name, means }) => [`${figure}, ${name}`, means.get(figure) ?? 0]),
+    ),
+  ]);
+}
+
+async function search(program: string, seed: string, time: string): Promise<Figures> {
+  const cwd = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
+  try {
+    const flags = ['--target=local', `--for=${time}`, `--seed=${seed}`, '--json'];
+    const run = execa(process.execPath, [program, 'run', 'memory', ...flags], {
+      cwd,
+      reject: false,
+      stderr: ['pipe', 'inherit'],
+    });
+    // The verdict is saved by then, and the reduction of findings is not measured.
+    for await (const line of run.iterable({ from: 'stderr' }))
+      if (line.startsWith('reducing and repeating')) run.kill('SIGINT');
+    const { stdout, exitCode } = await run;
+    if (stdout === '') throw new Error(`${program} exited with ${exitCode}, without a result`);
+    const folder = resolve(cwd, JSON.parse(stdout).runDir);
+    const report: RunReport = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'));
+    return await searchFigures(report, readHistory(folder));
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
