@@ -65,8 +65,8 @@ export type FlagDefinition =
       | 'serve']
   | ['isolation', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['jobs', 'text', 'run' | 'soak' | 'soak merge' | 'shrink' | 'mutants' | 'reproduce'
-      | 'worker']
+  | ['jobs', 'text', 'run' | 'soak' | 'soak merge' | 'shrink' | 'mutants'
+      | 'reproduce' | 'worker']
   | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
       | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
       | 'preflight' | 'quota' | 'explain']
