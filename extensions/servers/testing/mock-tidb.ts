@@ -17,6 +17,8 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/'(?:prefer-leader|closest-\w+)'/, "'follower'"],
   [/(?<=SELECT )\/\*\+ [^*]*(?:SET_VAR\(ti(?:kv|db_\w+_paging)|IGNORE_PLAN).*?\*\//, ''],
   [/SET tidb_skip_isolation.*/, 'SELECT 1'],
+  // The memory search would set variables that the simulation lists, but refuses to change.
+  [/(?<=SHOW SESSION VARIABLES LIKE )'tidb%'/, "'tidb_mem%'"],
   [/START TRANSACTION WITH .*/, 'BEGIN'],
   // A read at a given timestamp fails, as if its snapshot were unavailable.
   [
