@@ -101,6 +101,7 @@ export class ServerDiskUsage {
           this.bytes = figures?.[0] ?? before;
           return figures;
         },
+        [keptOf],
         isSettled,
       )) ?? [];
     return kept;
