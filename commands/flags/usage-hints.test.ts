@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../runner/settings/config.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
-import { type CommandExit, wavetankIn } from '../../testing/commands/command-line.ts';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import type { CommandExit } from '../../testing/commands/in-process.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import { wholeProgram } from '../../testing/commands/whole-program.ts';
 

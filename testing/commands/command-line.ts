@@ -1,12 +1,5 @@
-import { commandLine } from '../../commands/command-line.ts';
 import { assertAdviceIsAccepted } from '../advice/accepted-advice.ts';
-
-/** How a command ended. */
-export interface CommandExit {
-  readonly exitCode: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+import { type CommandExit, programIn } from './in-process.ts';
 
 /**
  * Runs a command line in a folder, inside the test process, because a new process would have to
@@ -14,45 +7,8 @@ export interface CommandExit {
  * `testing/commands/program.ts`. Throws if it prints a command or a flag that Wavetank would
  * refuse.
  */
-export function wavetankIn(folder: string, ...args: readonly string[]): Promise<CommandExit> {
-  return programIn(folder, 'wavetank', args);
-}
-
-/** Like `wavetankIn`, for a command that starts its workers from the script `program`. */
-export async function programIn(
-  folder: string,
-  program: string,
-  args: readonly string[],
-): Promise<CommandExit> {
-  const { argv, stdout, stderr } = process;
-  const before = process.cwd();
-  const captured = [stdout, stderr].map(collect);
-  process.chdir(folder);
-  process.argv = [process.execPath, program];
-  try {
-    const exitCode = await commandLine(args);
-    const [out = '', err = ''] = captured.map(({ text }) => text().replace(/\n$/, ''));
-    assertAdviceIsAccepted([out, err], args);
-    return { exitCode, stdout: out, stderr: err };
-  } finally {
-    for (const { restore } of captured) restore();
-    process.argv = argv;
-    process.chdir(before);
-  }
-}
-
-/** Captures what is written to a stream instead of passing it on. */
-function collect(stream: NodeJS.WriteStream): { text(): string; restore(): void } {
-  const { write } = stream;
-  const pieces: string[] = [];
-  stream.write = (piece: string | Uint8Array): boolean => {
-    pieces.push(String(piece));
-    return true;
-  };
-  return {
-    text: () => pieces.join(''),
-    restore() {
-      stream.write = write;
-    },
-  };
+export async function wavetankIn(folder: string, ...args: readonly string[]): Promise<CommandExit> {
+  const exit = await programIn(folder, 'wavetank', args);
+  assertAdviceIsAccepted([exit.stdout, exit.stderr], args);
+  return exit;
 }

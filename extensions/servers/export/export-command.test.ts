@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import { type CommandExit, wavetankIn } from '../../../testing/commands/command-line.ts';
+import { wavetankIn } from '../../../testing/commands/command-line.ts';
+import type { CommandExit } from '../../../testing/commands/in-process.ts';
 import { temporaryProjects } from '../../../testing/commands/projects.ts';
 
 const project = temporaryProjects();

@@ -10,7 +10,7 @@ import { replayCommand } from '../../../runner/settings/replay-command.ts';
 import { writePlan } from '../../../runner/settings/write-yaml.ts';
 import { SOAK_FILES } from '../../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../../runner/soak/soak-report.ts';
-import { type CommandExit, programIn } from '../../../testing/commands/command-line.ts';
+import { type CommandExit, programIn } from '../../../testing/commands/in-process.ts';
 
 /** Longer recipes would take most of the time, and add no other kind of result. */
 const LONGEST_RECIPE_US = 10 * SECOND_US;
