@@ -72,7 +72,7 @@ async function checkFinishedRun(run: ActiveRun, ending: PhaseEnding): Promise<Ph
   const clusterChecks = checker.compareWithCluster(isComplete);
   await run.input.cluster.stop();
   // The logs are collected once more, because real servers may write further lines while they are
-  // stopped and their remaining faults are healed.
+  // being stopped and their remaining faults are healed.
   run.drainLogs();
   if (!isComplete) checker.cutHistory();
   const checks = checker.conclude({

@@ -107,7 +107,8 @@ async function requireComparison({ project, earlier, soak, findings }: Night): P
   const added = harmsOf(b).filter((harm) => !a.harms.some((one) => one.harm === harm));
   for (const harm of added)
     findings.require(2, appeared.includes(harm), `${harm} has not appeared`);
-  const [first] = compared.failures.filter(({ change }) => change !== 'disappeared');
+  // The list also has the failures that are gone or accepted tonight.
+  const first = compared.failures.find(({ cause }) => b.failures.some((f) => f.cause === cause));
   const isKept = b.verdict !== 'invalid' || first?.harms[0]?.harm === harmsOf(b)[0];
   findings.require(3, isKept, `the comparison begins with ${first?.harms[0]?.harm}`);
   findings.require(5, input === soak.input || compared.setup.length > 0, 'the set-ups are equal');
