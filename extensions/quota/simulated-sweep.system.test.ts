@@ -20,7 +20,7 @@ test('on v8.5.0 the query spills, is cancelled, and passes every check', async (
   expect(new Set(executions.map(({ ending }) => ending))).toEqual(
     new Set(['completed', 'spilled', 'cancelled']),
   );
-  // No second session reads the trackers of a served cluster.
+  // A sweep has no second session from which it could read the trackers.
   expect(checks.filter(({ examined }) => examined === 0)).toMatchObject([{ name: 'quota.audit' }]);
   expect(targets[0]).toMatchObject({ notExamined: [], version: 'simulated TiDB v8.5.0' });
   const tried = new Set(executions.flatMap(({ remedy }) => remedy ?? []));

@@ -38,7 +38,9 @@ export async function tryKill(project: Project, findings: Findings): Promise<voi
   if (exitCode === 2) return;
   const { verdict, summary } = readRunStatus(folder);
   findings.require(1, verdict !== 'valid', `${run} is valid`);
-  const convicts = checked === 'invalid' && verdict !== 'invalid';
+  // `check` also reports the violations that the run accepts.
+  const isViolated = summary?.violations?.some(({ harm }) => harm !== undefined) === true;
+  const convicts = checked === 'invalid' && !isViolated;
   findings.require(4, !convicts, `the history of ${run} is invalid, and its replay ${verdict}`);
   const rules = (summary?.violations ?? []).map(({ rule }) => rule).join(' ');
   const isLost = / violated at /.test(stderr) && verdict !== 'invalid';
