@@ -18,8 +18,6 @@ export interface FailuresOfResult {
 /** A failure has appeared if a soak would call it new, and has disappeared with its cause. */
 export function compareFailures(a: FailuresOfResult, b: FailuresOfResult): ComparedFailure[] {
   const [inA, inB, failingInB] = [seenIn(a), seenIn(b), seenIn({ ...b, expected: [] })];
-  const hasCause = (known: Seen, { violations: [cause] }: Failure): boolean =>
-    cause !== undefined && known.mayIncludeCause(cause);
   const all = [
     ...b.failures.map((one) =>
       compared(one, inA.mayInclude(one.violations) ? 'remains' : 'appeared'),
@@ -33,6 +31,12 @@ export function compareFailures(a: FailuresOfResult, b: FailuresOfResult): Compa
 
 type Failure = FailuresOfResult['failures'][number];
 type Seen = KnownFailures<{ readonly startedAt: string }>;
+
+/** Not every replay finds a cause, so a traced one is gone only with all its symptoms. */
+function hasCause(known: Seen, { violations }: Failure): boolean {
+  const signs = violations[0]?.isTraced ? violations : violations.slice(0, 1);
+  return signs.some((one) => known.mayIncludeCause(one));
+}
 
 function compared(failure: Failure, change: ComparedFailure['change']): ComparedFailure {
   const { harms, check, cause, count } = failure;

@@ -1,8 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { compareFailures } from '../../reports/comparison/compare-failures.ts';
+import {
+  compareFailures,
+  type FailuresOfResult,
+} from '../../reports/comparison/compare-failures.ts';
+import { harmsOf } from '../../reports/failures/rank.ts';
 import { HARMS, type Harm, harmsData } from '../../rules/harm.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { sampleViolation } from '../samples/sample-violation.ts';
 import { type FailingSeeds, failingRules, failingSeeds, withNights } from './generated-nights.ts';
 
 const SAMPLES = { seed: 132, numRuns: 60 };
@@ -52,6 +58,17 @@ describe('law 2: more damage never gives a milder result', () => {
         expect(causes.filter((cause) => !harmsData(cause?.harm))).toEqual([]);
       });
     fc.assert(fc.property(failingSeeds, law), SAMPLES);
+  });
+
+  test('damage has not disappeared because the next replay could not trace it', () => {
+    const damage = sampleViolation('ledger.causality-contiguous');
+    const traced = sampleViolation('requests.rows-sent', { isTraced: true });
+    const resultWith = (...violations: Violation[]): FailuresOfResult => ({
+      failures: [{ violations, harms: harmsOf([violations]), check: '', cause: '', count: 1 }],
+      expected: [],
+    });
+    const changes = compareFailures(resultWith(traced, damage), resultWith(damage));
+    expect(changes.map(({ change }) => change)).toEqual(['remains']);
   });
 
   test('a night that repeats the one before has nothing new', () => {

@@ -108,7 +108,12 @@ async function requireComparison({ project, earlier, soak, findings }: Night): P
   for (const harm of added)
     findings.require(2, appeared.includes(harm), `${harm} has not appeared`);
   // The list also has the failures that are gone or accepted tonight.
-  const first = compared.failures.find(({ cause }) => b.failures.some((f) => f.cause === cause));
+  const first = compared.failures.find(
+    ({ change, cause }) => change !== 'disappeared' && b.failures.some((f) => f.cause === cause),
+  );
+  const gone = compared.failures.filter(({ change }) => change === 'disappeared');
+  const recurs = gone.some(({ cause }) => b.failures.some((failure) => failure.cause === cause));
+  findings.require(2, !recurs, 'a failure has disappeared, although its sentence is the same');
   const isKept = b.verdict !== 'invalid' || first?.harms[0]?.harm === harmsOf(b)[0];
   findings.require(3, isKept, `the comparison begins with ${first?.harms[0]?.harm}`);
   findings.require(5, input === soak.input || compared.setup.length > 0, 'the set-ups are equal');
