@@ -99,12 +99,7 @@ export async function assembleTarget(
     target: phases,
     source: sessionsOfCase(world, options.memory.memQuotaBytes, phases.journal),
     reports: world.reports,
-    context: {
-      ...target.context,
-      verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
-      avoidedDefects: defectsOfRun(target, world.version, options),
-      absentDefects: absentDefects(target, world.version.name),
-    },
+    context: contextOf(target, world.version, options, phases),
     rate,
     ...panicPolicyOf(options),
     ...accessFor(workload, world, target, options, jobs),
@@ -115,6 +110,20 @@ export async function assembleTarget(
     runTimeUs,
     random: (label) => new Rng(options.seed, label),
     observer,
+  };
+}
+
+function contextOf(
+  target: RealTarget,
+  version: ServerVersion,
+  options: RunOptions,
+  phases: RealPhases,
+): PhasesInput['context'] {
+  return {
+    ...target.context,
+    verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
+    avoidedDefects: defectsOfRun(target, version, options),
+    absentDefects: absentDefects(target, version.name),
   };
 }
 
