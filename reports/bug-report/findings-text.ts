@@ -17,7 +17,8 @@ export function findingsHeading(findings: readonly BriefFinding[]): string {
   const known = knownAmong(findings);
   const all = counted(findings.length, 'finding');
   // The first line of the result has counted the labels.
-  if (findings.some(({ label }) => label)) return `${all}, those that fail first`;
+  if (findings.some(({ label }) => label))
+    return findings.length > 1 ? `${all}, those that fail first` : all;
   const order = known === 0 ? ', worst first' : known < findings.length ? ', the others first' : '';
   if (expected.length === 0)
     return `${all}${known === 0 ? '' : `, ${known} known in TiDB`}${order}`;

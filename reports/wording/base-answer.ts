@@ -10,10 +10,14 @@ const SHORT_HASH = 10;
 
 export type ComparisonFacts = ComparedBuilds & Pick<BaseComparison, 'statements' | 'incomplete'>;
 
-/** @param labels one for each distinct finding; undefined for one that was not repeated */
+/**
+ * @param labels one for each distinct finding; undefined for one that was not repeated
+ * @param isUndecided whether a run has no verdict, so that it may have missed a regression
+ */
 export function comparisonOf(
   { build, base, statements, incomplete }: ComparisonFacts,
   labels: readonly (Label | undefined)[],
+  isUndecided: boolean,
 ): BaseComparison {
   const named = (name: Label['name'] | undefined): number =>
     labels.filter((label) => label?.name === name).length;
@@ -21,7 +25,7 @@ export function comparisonOf(
   const [unconfirmed, unlabelled] = [named('unconfirmed'), named(undefined)];
   const failing = labels.filter((label) => label?.name === 'unconfirmed' && label.fails).length;
   const name = nameOfBase({ build, base });
-  const isOpen = incomplete !== undefined || unlabelled + failing > 0;
+  const isOpen = isUndecided || incomplete !== undefined || unlabelled + failing > 0;
   const none = isOpen ? 'no confirmed regression' : 'no regression';
   const parts = [
     `${regressions > 0 ? counted(regressions, 'regression') : none} against ${name}`,

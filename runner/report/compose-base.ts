@@ -30,7 +30,8 @@ export function answerFor(
   const labels = [...groupBy(compared, entryOf).values()].map(
     (same) => same.toSorted((a, b) => severityOf(b.label) - severityOf(a.label))[0]?.label,
   );
-  return comparisonOf(facts, labels);
+  const isUndecided = violations.some(({ harm }) => harm === undefined);
+  return comparisonOf(facts, labels, isUndecided);
 }
 
 function severityOf(label: Label | undefined): number {

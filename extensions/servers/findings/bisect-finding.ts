@@ -12,7 +12,7 @@ import { warn } from '../../../runner/run/warn.ts';
 import { eachFinding } from './each-finding.ts';
 import type { Repeated } from './repeater.ts';
 import { REPETITIONS } from './repetitions.ts';
-import { composeRepeated, linesOf } from './replay-findings.ts';
+import { composeRepeated, linesOf, repeatWithProgress } from './replay-findings.ts';
 
 /** Git ends the bisection for a code above 127. */
 const END_BISECTION = 128;
@@ -50,8 +50,8 @@ async function judgeCommit(
   const { tidbVersion: _, ...where } = saved.where;
   const isEnough = ({ failed }: Rate): boolean => failed > 0 && !isAlsoOnBase(finding);
   try {
-    const outcomes = await eachFinding({ ...saved, where }, flags, (one, { repeater }) =>
-      repeater.repeat(one, undefined, isEnough),
+    const outcomes = await eachFinding({ ...saved, where }, flags, (one, work) =>
+      repeatWithProgress(one, work, isEnough),
     );
     const [repeated] = outcomes.results;
     if (outcomes.interrupted || repeated === undefined) return END_BISECTION;

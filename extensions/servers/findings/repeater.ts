@@ -202,7 +202,7 @@ export class FindingRepeater {
   }
 
   /** Repetitions compare only digests, so the values of a wrong result need further executions. */
-  private async withValues(
+  async withValues(
     finding: ContractFinding,
     example: ExecutionRecord,
     baseline: Baseline,

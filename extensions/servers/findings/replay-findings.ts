@@ -42,9 +42,10 @@ export async function replayFindings(
   return report.verdict === 'invalid' ? EXIT.valid : EXIT.invalid;
 }
 
-function repeatWithProgress(
+export function repeatWithProgress(
   finding: ContractFinding,
   { repeater, showProgress }: FindingWork,
+  isDecided?: (rate: Rate) => boolean,
 ): Promise<Repeated> {
   let rate: Rate = { failed: 0, of: 0 };
   showProgress(() => {
@@ -53,9 +54,10 @@ function repeatWithProgress(
     const parts = [`${of} of ${planned} repetitions`, `${failed} failed`];
     return { parts, done: of / (planned + 1) };
   });
-  return repeater.repeat(finding, (now) => {
+  const watch = (now: Rate): void => {
     rate = now;
-  });
+  };
+  return repeater.repeat(finding, watch, isDecided);
 }
 
 export function composeRepeated(

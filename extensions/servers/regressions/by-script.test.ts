@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import { notRepeated } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
 import { type LabelledFinding, labelByScripts, type ScriptRepeater } from './by-script.ts';
 import { SearchSamples } from './samples.ts';
@@ -13,6 +14,7 @@ function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
   const state = { restarts: 0, executions: 0 };
   return {
     begin: () => void state.restarts++,
+    withValues: async (finding) => finding,
     baselineOf: async (repro) => obstacle ?? (repro as Baseline),
     async execute(finding, { scenario }) {
       const failed = Number(fails(scenario.sql, state));
@@ -96,4 +98,18 @@ test('a finding fails if it recurs on the build, and the base cannot run its scr
     )) ?? {};
   expect(label).toMatchObject({ name: 'unconfirmed', fails: true });
   expect(label?.reason).toContain('on the base, syntax error');
+});
+
+test('a base that needs a restart before it runs a script still inherits its finding', async () => {
+  const healthy = always();
+  let isDown = true;
+  const base: ScriptRepeater = {
+    ...healthy,
+    begin() {
+      isDown = false;
+    },
+    execute: async (finding, ...rest) =>
+      isDown ? notRepeated(finding, 'it is down') : healthy.execute(finding, ...rest),
+  };
+  expect((await labelOf(always(), base))?.label.name).toBe('inherited');
 });

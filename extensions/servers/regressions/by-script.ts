@@ -21,7 +21,10 @@ const LEAST_SHARE = 0.1;
 /** After so many failures on the build, both servers are restarted. */
 const FAILURES_BEFORE_RESTART = 2;
 
-export type ScriptRepeater = Pick<FindingRepeater, 'begin' | 'baselineOf' | 'execute'>;
+export type ScriptRepeater = Pick<
+  FindingRepeater,
+  'begin' | 'baselineOf' | 'execute' | 'withValues'
+>;
 
 export interface ScriptWork {
   readonly sides: Sides<ScriptRepeater>;
@@ -135,19 +138,24 @@ class ScriptTest {
     for (const repeater of Object.values(this.work.sides)) repeater.begin();
   }
 
-  /** Returns why it could not be executed, if it could not. */
+  /** Returns why it could not be executed, if a restart does not help either. */
   private async execute(side: keyof Sides, baseline: Baseline): Promise<string | undefined> {
-    const repeated = await this.work.sides[side].execute(
-      this.finding,
-      baseline,
-      ({ of }) => of > 0,
-    );
+    const repeater = this.work.sides[side];
+    const once = () => repeater.execute(this.finding, baseline, ({ of }) => of > 0);
+    let repeated = await once();
+    if (repeated.rate.of === 0) {
+      repeater.begin();
+      repeated = await once();
+    }
     if (repeated.rate.of === 0) return repeated.obstacle ?? 'it could not be executed';
     const hasFailed = repeated.rate.failed > 0 || (side === 'base' && this.isRenamed(repeated));
     this.rates[side].of++;
     if (hasFailed) this.rates[side].failed++;
     if (side === 'base') return undefined;
-    if (hasFailed) this.example ??= repeated.finding;
+    const { finding, example } = repeated;
+    if (hasFailed && example?.result === 'different')
+      this.example ??= await repeater.withValues(finding, example, baseline);
+    else if (hasFailed) this.example ??= finding;
     for (const signature of repeated.others) this.seenOnBuild.add(signature);
     return undefined;
   }

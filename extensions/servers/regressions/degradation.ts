@@ -145,17 +145,22 @@ class QuotaLadder {
       if ((await this.outcome('base', quotaBytes * factor)) !== outcome) break;
       quotaBytes *= factor;
     }
-    const plans = await onBoth((side) => work.sides[side].analyzedPlan(baselines[side].scenario));
-    const changed =
-      change === 'worse'
-        ? changedOperator(plans.base, plans.build, MARGIN, fromBytes / 4)
-        : changedOperator(plans.build, plans.base, MARGIN, fromBytes / 4);
+    const compareOperators = async (): Promise<string | undefined> => {
+      const { build, base } = await onBoth((side) =>
+        work.sides[side].analyzedPlan(baselines[side].scenario),
+      );
+      const [from, to] = change === 'worse' ? [base, build] : [build, base];
+      return changedOperator(from, to, MARGIN, fromBytes / 4);
+    };
+    // The peak of a reader varies with the timing of its responses, so one difference is no proof.
+    const first = await compareOperators();
+    const changed = first !== undefined && first === (await compareOperators()) && first;
     const spilledBy = [...this.spilledBy];
     return {
       outcome,
       quotaBytes: rounded(quotaBytes),
       operators: changed ? [changed] : suspectsAmong(baselines.build.operators, spilledBy),
-      ...(change === 'escapes' ? { escapes: true } : changed && { holdsMore: true }),
+      ...(change === 'escapes' ? { escapes: true } : changed !== false && { holdsMore: true }),
     };
   }
 

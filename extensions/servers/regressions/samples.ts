@@ -19,7 +19,7 @@ const FURTHER_SCRIPTS = 5;
 const LEAST_NEED_BYTES = 256 * 1024;
 
 /** A slower statement would take the time of many others. */
-const LONGEST_SECONDS = 1;
+const LONGEST_SECONDS = 2;
 
 interface Example {
   readonly violation: ContractViolation;

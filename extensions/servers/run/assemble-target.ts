@@ -58,8 +58,8 @@ export async function assembleTarget(
     : undefined;
   const { plan, losses } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
-  // The jobs of a soak are its seeds.
-  const jobs = isUnattended ? ONE_JOB : jobsFor(requested, target);
+  // The jobs of a soak are its seeds. A repetition has those of the run that it repeats.
+  const jobs = isUnattended && requested.jobs === undefined ? ONE_JOB : jobsFor(requested, target);
   if (jobs.notice !== undefined) say(jobs.notice);
   const world = await openWorld({
     jobs: jobs.count,

@@ -6,6 +6,7 @@
 
 import { rmSync } from 'node:fs';
 import { formatFlags } from '../../../base/format-command.ts';
+import { capabilitiesOf } from '../../../cases/index.ts';
 import { compose } from '../../../checker/checker.ts';
 import type { ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../../reports/model/run-report.ts';
@@ -48,7 +49,8 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
       if (await keeper?.close()) return open();
       throw error;
     });
-    const input = builds ? sampled(assembled, samples) : assembled;
+    const isSampled = builds && capabilitiesOf(options.case).searchesMemory;
+    const input = isSampled ? sampled(assembled, samples) : assembled;
     const executeRun = (saveLate: SaveLate): Promise<PhasesResult> => {
       if (input.fileText === undefined) return executeOnServers(input, folder);
       if (keeper !== undefined) return keepingCluster(input, folder, keeper, saveLate);

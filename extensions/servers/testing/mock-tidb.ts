@@ -25,8 +25,7 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
     /(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/,
     `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`,
   ],
-  // A memory search then varies no variable that the simulation refuses, and has small tables.
-  [/(?<=SHOW SESSION VARIABLES LIKE ')tidb%/, 'tidb_mem_quota_query'],
+  // The tables of a memory search get 100 rows, because the simulation would fill them slowly.
   [/ \+ 100 \* d2\.d .*?(AS i FROM \w+ d0, \w+ d1),.*?\)/, ' $1)'],
   [/TIDB_PARSE_TSO\(\d+\)/, 'NULL'],
 ];

@@ -1,0 +1,105 @@
+/** `--base` from the command line, with mock servers that have a seeded defect or lack it. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import type { SoakReport } from '../../../runner/soak/soak-report.ts';
+import { PROGRAM } from '../../../testing/commands/program.ts';
+import { LocalMachine } from '../testing/local-machine.ts';
+
+const DEFECT = 'export MOCK_DEFECTS=mem.quotaDropsConnection';
+const FINDING = 'session-panic-connection-lost';
+const SEARCH = ['memory', '--search=basic', '--run-time=5s', '--jobs=1'];
+const LONG_MS = 600_000;
+
+/** @param build shell code that runs before the mock starts, as does `base` */
+function machineWith(build: string, base: string) {
+  const machine = new LocalMachine('mock-tidb');
+  const { folder, environment: env } = machine;
+  const mock = readFileSync(join(folder, 'bin', 'tidb-server'), 'utf8');
+  machine.install('tidb-server', `${build.replace('$ROOT', folder)}\n${mock}`);
+  machine.install('base', `${base}\n${mock}`);
+  const wavetank = (...words: string[]) =>
+    execa(process.execPath, [PROGRAM, ...words], { cwd: folder, env, reject: false });
+  return { machine, wavetank, run: () => machine.run(...SEARCH, '--base=bin/base') };
+}
+
+test(
+  'a defect of the build alone is a regression, and can be bisected',
+  async () => {
+    const { machine, wavetank, run } = machineWith(DEFECT, '');
+    const { summary } = await run().report();
+    expect(summary).toMatchObject({ verdict: 'invalid', exitCode: 1, base: { regressions: 1 } });
+    expect(summary.violations?.[0]?.label).toMatchObject({
+      name: 'regression',
+      base: { failed: 0 },
+    });
+    const finding = join(summary.runDir, 'findings', FINDING);
+    expect(readFileSync(join(machine.folder, finding, 'issue.md'), 'utf8')).toContain(
+      `replay ${finding} --bisect=regression`,
+    );
+    const bisect = async (sought: string) =>
+      (await wavetank('replay', finding, `--bisect=${sought}`)).exitCode;
+    expect([await bisect('regression'), await bisect('fix')]).toEqual([1, 0]);
+    machine.install('tidb-server', 'exit 1');
+    expect(await bisect('regression')).toBe(125);
+    expect(machine.leftovers()).toEqual([]);
+  },
+  LONG_MS,
+);
+
+test(
+  'a defect of both is inherited, and a soak keeps its bug report',
+  async () => {
+    const { machine, wavetank } = machineWith(DEFECT, DEFECT);
+    const flags = ['--target=local', '--base=bin/base', '--seeds=1..1', '--nemesis=none', '--json'];
+    const { exitCode, stdout } = await wavetank('soak', ...SEARCH, ...flags);
+    const { base, folder, expectedViolations = [] } = JSON.parse(stdout) as SoakReport;
+    expect(exitCode).toBe(0);
+    expect(base?.answer).toMatch(/^no regression against v8.5.5; \d+ findings? (is|are) inherited/);
+    const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
+    expect(label).toMatchObject({ name: 'inherited', fails: false });
+    expect(existsSync(join(machine.folder, folder, runDir, 'findings', FINDING))).toBe(true);
+  },
+  LONG_MS,
+);
+
+test(
+  'a defect that recurs on neither is unconfirmed',
+  async () => {
+    const { run } = machineWith(`[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`, '');
+    const { summary } = await run().report();
+    expect(summary).toMatchObject({ verdict: 'valid', base: { regressions: 0, unconfirmed: 1 } });
+  },
+  LONG_MS,
+);
+
+test(
+  'Ctrl-C during the comparison keeps the findings, and leaves no server',
+  async () => {
+    const { machine, run } = machineWith(DEFECT, DEFECT);
+    const running = run();
+    await expect.poll(running.stderr, { timeout: LONG_MS }).toContain('comparing with the base');
+    await expect.poll(() => machine.pidsOf(), { timeout: LONG_MS }).not.toEqual([]);
+    running.kill('SIGINT');
+    const { summary } = await running.report();
+    expect(summary).toMatchObject({ exitCode: 1, base: { inherited: 0, unlabelled: 1 } });
+    expect(summary.base?.answer).toContain('incomplete');
+    expect(machine.leftovers()).toEqual([]);
+  },
+  LONG_MS,
+);
+
+test.each([
+  ['is missing', 'bin/absent', 'no file or folder'],
+  ['is not installed', 'v1.2.3', 'tiup install tidb:v1.2.3'],
+  ['is no TiDB', '/bin/true', 'is no TiDB'],
+  ['cannot start', 'bin/base', 'does not start'],
+])('a base that %s is refused before the run', async (_, base, message) => {
+  const { machine } = machineWith('', '[ "$1" = -V ] || exit 1');
+  const running = machine.run(...SEARCH, `--base=${base}`);
+  expect((await running.ended).exitCode).toBe(2);
+  expect(running.stderr()).toContain(message);
+  expect(running.stderr()).not.toContain('is up');
+  expect(machine.leftovers()).toEqual([]);
+});
