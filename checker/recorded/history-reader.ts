@@ -59,8 +59,15 @@ export class HistoryReader implements TapeSink {
     return this.events.orphans === 0;
   }
 
+  /** Names the first completion that contradicts its invocation; undefined if none does. */
+  get contradiction(): string | undefined {
+    const { contradictions, firstContradiction } = this.events;
+    if (contradictions === 0) return undefined;
+    return firstContradiction + (contradictions > 1 ? ` (and ${contradictions - 1} more)` : '');
+  }
+
   operation(): void {
-    this.events.take();
+    this.events.take(this.reader.startLine);
   }
 
   /** A log may have been copied from a web page, or saved with carriage returns alone. */

@@ -20,15 +20,21 @@ const FIRST_CAPACITY = 1024;
  * per operation.
  */
 export class Tape {
-  kinds = new Uint8Array(FIRST_CAPACITY);
+  kinds: Uint8Array<ArrayBuffer>;
   /** For a scalar its code; for a list or map the index after its last node. */
-  codes = new Int32Array(FIRST_CAPACITY);
+  codes: Int32Array<ArrayBuffer>;
   length = 0;
   /** An integer beyond 2^53 is a decimal string. */
   private readonly longs: (number | string)[] = [];
   private longCount = 0;
 
-  constructor(readonly scalars: Scalars) {}
+  constructor(
+    readonly scalars: Scalars,
+    capacity = FIRST_CAPACITY,
+  ) {
+    this.kinds = new Uint8Array(capacity);
+    this.codes = new Int32Array(capacity);
+  }
 
   /** Empties the tape and reserves `capacity` nodes. */
   clear(capacity = 1): void {
@@ -47,6 +53,17 @@ export class Tape {
     this.kinds[this.length] = kind;
     this.codes[this.length] = code;
     return this.length++;
+  }
+
+  /** Replaces the content with one value of another tape that has the same scalars. */
+  copy(from: Tape, node: number): void {
+    this.clear();
+    for (let at = node, end = from.after(node); at < end; at++) {
+      const kind = from.kinds[at] as number;
+      const code = from.codes[at] as number;
+      if (kind === LONG) this.pushLong(from.longAt(at));
+      else this.push(kind, kind === SCALAR ? code : code - node);
+    }
   }
 
   /** Appends a plain JSON value and returns its node. */

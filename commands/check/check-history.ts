@@ -89,7 +89,8 @@ export async function checkHistory(
     );
     const anomalies = found.filter((anomaly) => !doubtful.includes(anomaly));
     const doubt = doubtful[0] && `${MISSING_OPERATIONS}: ${doubtful[0].text}`;
-    const problem = analysis?.problem ?? guard.failure ?? doubt ?? '';
+    const { contradiction } = reader;
+    const problem = contradiction ?? analysis?.problem ?? guard.failure ?? doubt ?? '';
     const names = anomalies.map(({ name }) => name);
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
     const isInvalid = allowed.length < names.length;
@@ -102,7 +103,12 @@ export async function checkHistory(
       verdict: isInvalid ? 'invalid' : problem === '' ? 'valid' : 'unknown',
       operations: { all, ok: succeeded },
       ruledOut: ruledOutBy(names),
-      notes: [...notes, ...notesOnModel(names, request), ...notesOnFile(reader)],
+      notes: [
+        ...(isInvalid && contradiction !== undefined ? [contradiction] : []),
+        ...notes,
+        ...notesOnModel(names, request),
+        ...notesOnFile(reader),
+      ],
     };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
