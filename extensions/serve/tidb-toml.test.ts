@@ -55,3 +55,14 @@ test('a missing file is named', () => {
   const wrong = join(folder, 'none.toml');
   expect(() => readTidbToml(wrong)).toThrow(`--tidb-config: no file ${wrong}`);
 });
+
+test('names and the action are read in any letter case, as TiDB does, and a path keeps its own', () => {
+  const text = `OOM-Action = "LOG"
+tmp-storage-path = "/Data"
+[Performance]
+Server-Memory-Quota = 5`;
+  expect(read(text)).toEqual({
+    configuration: { oomAction: 'log', tmpStoragePath: '/Data', serverMemoryQuota: 5 },
+    ignored: [],
+  });
+});

@@ -11,10 +11,16 @@ export interface TidbToml {
 
 const bytes = (least: number) => z.int().min(least);
 
-/** The simulated settings, by their names in the file. */
+/** The simulated settings, by their names in the file. TiDB reads a name in any letter case. */
 const ITEMS = {
   'mem-quota-query': ['memQuotaQuery', bytes(-1)],
-  'oom-action': ['oomAction', z.enum(['cancel', 'log'])],
+  'oom-action': [
+    'oomAction',
+    z
+      .string()
+      .toLowerCase()
+      .pipe(z.enum(['cancel', 'log'])),
+  ],
   'oom-use-tmp-storage': ['oomUseTmpStorage', z.boolean()],
   'performance.memory-usage-alarm-ratio': ['memoryUsageAlarmRatio', z.number().min(0).max(1)],
   'performance.server-memory-quota': ['serverMemoryQuota', bytes(0)],
@@ -28,11 +34,12 @@ export function readTidbToml(file: string): TidbToml {
   const configuration: Record<string, unknown> = {};
   const ignored: string[] = [];
   for (const [name, value] of flat(parsed(file))) {
-    if (!isItem(name)) {
+    const item = name.toLowerCase();
+    if (!isItem(item)) {
       ignored.push(name);
       continue;
     }
-    const [key, schema] = ITEMS[name];
+    const [key, schema] = ITEMS[item];
     const result = schema.safeParse(value);
     if (result.success) configuration[key] = result.data;
     else problems.push(`${file}: ${name}: ${result.error.issues[0]?.message}`);

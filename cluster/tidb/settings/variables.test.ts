@@ -111,3 +111,17 @@ test('a global variable cannot be set for a session', () => {
     "Variable 'tidb_server_memory_limit' is a GLOBAL variable and should be set with SET GLOBAL",
   );
 });
+
+test.each([
+  ['tidb_mem_oom_action', 'Log', 'LOG'],
+  ['tidb_txn_mode', 'OPTIMISTIC', 'optimistic'],
+  ['tidb_replica_read', 'Follower', 'follower'],
+  ['tidb_enable_rate_limit_action', 'oN', 'ON'],
+  ['transaction_isolation', 'read-committed', 'READ-COMMITTED'],
+  ['sql_mode', 'strict_all_tables', 'STRICT_ALL_TABLES'],
+  ['time_zone', 'system', 'SYSTEM'],
+  ['character_set_server', 'UTF8MB4', 'utf8mb4'],
+  ['collation_server', 'UTF8MB4_BIN', 'utf8mb4_bin'],
+])('%s accepts %s, because TiDB ignores its letter case', (name, value, text) => {
+  expect(set('v8.5.0', name, value)).toEqual([text, undefined]);
+});

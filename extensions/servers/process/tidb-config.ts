@@ -20,7 +20,10 @@ export function overrideConfig(
   const text = original === undefined ? '' : readFileSync(resolve(folder, original), 'utf8');
   const integers = Object.entries(changes).map(([key, value]) => [key, BigInt(value)]);
   // TiDB refuses an integer where it expects a float, so both keep their type.
-  const config = { ...parse(text, { integersAsBigInt: true }), ...Object.fromEntries(integers) };
+  const given = Object.entries(parse(text, { integersAsBigInt: true }));
+  // TiDB reads a key in any letter case, so another spelling would compete with the new value.
+  const kept = given.filter(([key]) => !Object.hasOwn(changes, key.toLowerCase()));
+  const config = Object.fromEntries([...kept, ...integers]);
   const path = join(folder, 'wavetank.toml');
   writeFileSync(path, stringify(config, { numbersAsFloat: true }));
   return `--config=${path}`;
