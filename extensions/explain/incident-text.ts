@@ -12,8 +12,8 @@ import type {
   LoggedFinding,
   UnrecognizedLines,
 } from './incident.ts';
-import { TIDB } from './log-writer.ts';
 import { mentionsMemory } from './memory-mention.ts';
+import { TIDB } from './programs.ts';
 
 /** Up to this many incidents are printed one by one. */
 const FEW = 5;
@@ -35,7 +35,7 @@ export function renderIncident({ time, node, title, story }: Incident): string {
 }
 
 /** Findings come first. Many incidents are counted, and one of each kind is printed. */
-export function renderExplanation(explanation: Explanation): string {
+export function renderExplanation(explanation: Explanation, columns?: number): string {
   const { findings, incidents, untold, statements, unrecognized, logs } = explanation;
   const unread = logs.filter((log) => log.unread > 0).map(renderUnread);
   const rest = [...renderUnrecognized(unrecognized), ...unread];
@@ -47,7 +47,7 @@ export function renderExplanation(explanation: Explanation): string {
     return [...worst, ...incidents.map(renderIncident), ...rest].join('\n');
   const examples = findings.slice(0, MAX_KINDS).map(renderFinding);
   const all = `${counted(incidents.length + untold, 'incident')}; --json has the details of each\n`;
-  const tables = statements.length === 0 ? [] : [renderStatements(statements)];
+  const tables = statements.length === 0 ? [] : [renderStatements(statements, columns)];
   const others = incidents
     .filter(({ signature }) => signature === undefined)
     .sort((a, b) => Number(SERIOUS.has(b.ending)) - Number(SERIOUS.has(a.ending)));
@@ -121,7 +121,7 @@ function renderKinds(incidents: readonly Incident[]): string[] {
   return [...shown, moreKinds(kinds.size)].filter((text) => text !== '');
 }
 
-function renderStatements(statements: Explanation['statements']): string {
+function renderStatements(statements: Explanation['statements'], columns?: number): string {
   const rows = statements.slice(0, MAX_KINDS).map(({ digest, sql, count: n, most, endings }) => {
     const ends = Object.entries(endings).map(([ending, times]) => `${count(times)} ${ending}`);
     const line = oneLine(sql.replace(/\s+/g, ' ').trim());
@@ -129,7 +129,9 @@ function renderStatements(statements: Explanation['statements']): string {
     const memory = most === 0 ? '–' : bytes(most);
     return [digest.slice(0, DIGEST_CHARS) || '–', statement, count(n), memory, ends.join(', ')];
   });
-  const table = framed(['digest', 'statement', 'times', 'peak memory', 'endings'], rows);
+  const table = framed(['digest', 'statement', 'times', 'peak memory', 'endings'], rows, {
+    columns,
+  });
   const others = statements.length - MAX_KINDS;
   return `${table}\n${others > 0 ? `and ${counted(others, 'statement')} more\n` : ''}`;
 }

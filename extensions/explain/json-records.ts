@@ -5,7 +5,7 @@
  */
 
 import { isObject, type JsonFields, jsonOf, ownLine } from '../servers/logs/json-entry.ts';
-import { parseLimitError } from './limit-error.ts';
+import { hasErrorOfTidb } from './other-programs.ts';
 
 export interface JsonRecord {
   readonly node: string;
@@ -66,7 +66,7 @@ function lineIn(record: JsonFields): string | undefined {
   const lines = texts.filter((each): each is [string, string] => typeof each[1] === 'string');
   const found =
     lines.find(([, text]) => TIDB_ENTRY.test(text)) ??
-    lines.find(([, text]) => parseLimitError(text));
+    lines.find(([, text]) => hasErrorOfTidb(text));
   return (found ?? lines.find(([name]) => LINE_NAMES.test(name)))?.[1];
 }
 

@@ -3,12 +3,13 @@ import { timeAt, withoutRotationTime } from '../../runner/logs/log-time.ts';
 import { eventsIn, MAY_HAVE_EVENT } from '../servers/logs/log-events.ts';
 import { RACE_RULE, REPORT_START, RuntimeReport } from '../servers/logs/runtime-report.ts';
 import type { LogExtent } from './incident.ts';
-import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';
 import { LogOrder } from './log-order.ts';
 import { LogWriter } from './log-writer.ts';
 import { isAboutMemory, looksLikePanic, mentionsMemory } from './memory-mention.ts';
 import { parseKillLine } from './oom-kills.ts';
+import { hasErrorOfTidb, stacksIn } from './other-programs.ts';
+import { TIDB } from './programs.ts';
 import { type NumberedLine, ReversedReport } from './reversed-report.ts';
 import { ThrottleRuns } from './throttle-runs.ts';
 
@@ -144,8 +145,7 @@ export class LogText {
   /** Takes a line in no known format. */
   pushUnknown(whole: string, node = this.file): void {
     const line = whole.slice(0, OTHER_LINE_CHARS);
-    const error = parseLimitError(line);
-    if (error !== undefined) {
+    if (hasErrorOfTidb(line)) {
       // Outside an entry, the error was printed by a client.
       this.isAccepted = true;
       this.emit('client error', line, node, line);
@@ -221,7 +221,7 @@ export class LogText {
     else if (report >= 0)
       this.startReport(line, report, node ?? this.nodeOf(line.slice(0, report)));
     else if (!program.includes('tidb') || DMESG.test(start)) {
-      if (SYSTEM_SHORTAGE.test(start) || parseLimitError(start)) this.pushUnknown(start, server);
+      if (SYSTEM_SHORTAGE.test(start) || hasErrorOfTidb(start)) this.pushUnknown(start, server);
     } else if (!MARKUP.test(start) || /Mem_max/.test(start)) this.pushUnknown(start, server);
   }
 
@@ -250,7 +250,7 @@ export class LogText {
     if (report === undefined) return;
     this.reports.delete(node);
     this.throttles.flush();
-    this.order.add(report.entry);
+    this.add(report.entry);
   }
 
   private endReports(): void {
@@ -309,8 +309,10 @@ export class LogText {
   private emitEntry(text: string, head: number): void {
     // The first entry shows since when the server has been running.
     const isFirst = this.first === undefined;
+    const writer = this.writer.name;
     this.sample(text, head);
-    if (!isFirst && this.isIrrelevant(text)) return;
+    // An entry that shows the program also shows whose later crash it is.
+    if (!isFirst && writer === this.writer.name && this.isIrrelevant(text)) return;
     const prefix = text.slice(0, head);
     const node = this.node ?? this.nodeOf(prefix);
     if (this.throttles.absorbs(text.slice(head), node)) return;
@@ -323,6 +325,14 @@ export class LogText {
     }
     this.isAccepted ||=
       isAboutMemory(entry) || entry.isFatal || looksLikePanic(entry) || 'alarm' in eventsIn(entry);
+    this.add(entry);
+  }
+
+  private add(entry: LogEntry): void {
+    if (this.writer.name !== TIDB) {
+      const { crash, panic = crash } = eventsIn(entry);
+      if (panic !== undefined) this.writer.takeStack(stacksIn(entry, panic));
+    }
     this.order.add(entry);
   }
 

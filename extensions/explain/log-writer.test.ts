@@ -55,6 +55,14 @@ test.each([
   ['TiCDC', [info('["owner is elected"] [changefeed=orders]')]],
   ['BR', [info('["load schema"]', 'domain.go'), info('["Full Restore success"]', 'collector.go')]],
   ['', [info('["listening"]')]],
+  ['TiDB', [info('["someone is not synced"] [category=ddl]', 'syncer.go')]],
+  ...['syncer', 'collector', 'capture', 'processor', 'coordinator', 'dump', 'tidb'].map(
+    (file): [string, string[]] => ['', [info('["done"]', `${file}.go`)]],
+  ),
+  ['', [info('["Found incompatible changefeed."] [changefeed=a]', 'cdc.go')]],
+  ['', [entry(0, 'ERROR', 'client.go', '["restore files failed"]')]],
+  ['DM', [info('["restore engine start"]'), info('["flushed"] [task=a] [unit=lightning-load]')]],
+  ['TiProxy', ['[2026/05/01 10:10:00.000 +00:00] [INFO] [main.proxy] [proxy/proxy.go:7] [up]']],
   ['TiDB', [info('["load schema"]', 'domain.go')]],
   ['TiDB', [info('["Welcome to TiDB."]', 'printer.go')]],
   ['TiDB', [info('["restore engine start"]'), OF_TIDB]],
@@ -66,15 +74,97 @@ test.each([
 test('a tool that crashes is no dead server, and its memory error is explained', () => {
   const banner = info('["Welcome to dumpling"]');
   const crashed = explain(banner, entry(1, 'FATAL', 'main.go', '["cannot write the file"]'));
-  expect([crashed.findings, crashed.unrecognized.length]).toEqual([[], 1]);
+  expect(crashed).toMatchObject({
+    findings: [],
+    incidents: [{ title: 'Dumpling exited with a FATAL entry' }],
+  });
   const error = 'Error 8175 (HY000): cancelled due to exceeding the allowed memory limit.[conn=4]';
-  const { incidents } = explain(
+  const { incidents, logs } = explain(
     banner,
     entry(1, 'ERROR', 'main.go', `[failed] [error="${error}"]`),
   );
   expect(incidents).toMatchObject([
     { title: expect.stringContaining('exceeded its memory quota') },
   ]);
+  expect(logs[0]?.writer).toBe('Dumpling');
+});
+
+function crashIn(...frames: readonly string[]): string[] {
+  const stack = frames.flatMap((frame) => [`github.com/${frame}(0x1)`, '\t/src/a.go:1 +0x1']);
+  return ['fatal error: runtime: out of memory', 'goroutine 8 [running]:', ...stack];
+}
+
+const PARQUET = 'pingcap/tidb/br/pkg/lightning/mydump.Open';
+
+test.each([
+  ['TiDB Lightning', [PARQUET, 'pingcap/tidb/br/pkg/lightning/importer.run']],
+  ['TiDB Lightning', ['pingcap/tidb/lightning/pkg/importer.run']],
+  ['Dumpling', ['pingcap/tidb/dumpling/export.write']],
+  ['BR', ['pingcap/tidb/pkg/session.run', 'pingcap/tidb/br/pkg/gluetidb.run']],
+  ['DM', ['pingcap/tidb/pkg/ddl.run', 'pingcap/tiflow/dm/syncer.run']],
+  ['TiCDC', ['pingcap/tidb/pkg/types.decode', 'pingcap/tiflow/cdc/entry.mount']],
+  ['TiProxy', ['pingcap/tiproxy/pkg/proxy.run']],
+  ['', [PARQUET]],
+  ['', ['pingcap/tidb/pkg/ddl.run', 'pingcap/tidb/br/pkg/restore.run']],
+  ['', ['pingcap/tidb/pkg/parser.Parse', 'example/shop.lint']],
+])('a crash of "%s" is an incident, but no dead server: %j', (writer, frames) => {
+  const { text, ...result } = explain(...crashIn(...frames));
+  expect(result).toMatchObject({
+    findings: [],
+    incidents: [{ title: `${writer || 'a program'} ran out of memory and crashed` }],
+    logs: [{ writer }],
+  });
+  expect(text.includes('cannot tell which program')).toBe(writer === '');
+});
+
+test('a crash in the code of Lightning is a dead server if TiDB has run it', () => {
+  const importInto = crashIn(PARQUET, 'pingcap/tidb/pkg/executor/importer.run');
+  const dead = [expect.stringMatching(/^dead server/)];
+  expect(signaturesIn(...importInto)).toEqual(dead);
+  expect(signaturesIn(info('["a"]'), OF_TIDB, ...crashIn(PARQUET))).toEqual(dead);
+});
+
+test.each([
+  ['tidb-server', 1],
+  ['tidb-lightning', 0],
+  ['tidb-dashboard', 0],
+  ['tiproxy', 0],
+])('the OOM kill of %s is an incident with %i dead servers', (name, dead) => {
+  const { findings, incidents } = explain(`[9.000001] Out of memory: Killed process 5 (${name})`);
+  expect([incidents.length, findings.length]).toEqual([1, dead]);
+});
+
+test('a panic of TiProxy is neither that of a statement nor a bug of TiDB', () => {
+  const head = '[2026/05/01 10:10:00.000 +00:00] [ERROR] [main.router] [waitgroup/waitgroup.go:4]';
+  const { text, ...result } = explain(`${head} [panic in a goroutine] [r="index out of range"]`);
+  expect(result).toMatchObject({
+    findings: [],
+    statements: [],
+    incidents: [{ title: 'TiProxy recovered from a panic' }],
+  });
+  expect(text).not.toContain('TiDB bug');
+});
+
+const DIVISION = 'runtime error: integer divide by zero';
+
+test.each([
+  `2026/05/01 10:00:00 order 7 failed: Error 1105: ${DIVISION}`,
+  `ERROR 1105 (HY000) at line 3: ${DIVISION}`,
+  `pymysql.err.OperationalError: (1105, '${DIVISION}')`,
+  `java.sql.SQLException: ${DIVISION}`,
+  `SQLSTATE[HY000]: General error: 1105 ${DIVISION}`,
+  `{"level":"error","msg":"order failed","error":"Error 1105 (HY000): ${DIVISION}"}`,
+  `panic: Error 1105 (HY000): ${DIVISION}`,
+  entry(0, 'ERROR', 'sink.go', `[failed] [changefeed=a] [error="Error 1105: ${DIVISION}"]`),
+])('a runtime error that a client has received is a finding: %s', (line) => {
+  expect(explain(line)).toMatchObject({
+    findings: [{ signature: `worker panic: ${DIVISION}` }],
+    incidents: [{ title: 'a client received a runtime error from TiDB' }],
+  });
+});
+
+test("a client's own runtime error is not one of TiDB", () => {
+  expect(signaturesIn(OF_TIDB, `order 1105 failed: ${DIVISION}`)).toEqual([]);
 });
 
 const STACK = String.raw`goroutine 5 [running]:\npanic(0x1, 0x2)\n\t/go/panic.go:1 +0x1\ngithub.com/pingcap/tidb/planner.(*Scan).Cost(0x0)\n\t/src/scan.go:2 +0x2\n`;

@@ -3,6 +3,7 @@ import { crashViolation } from '../../checker/contract/panics.ts';
 import { bytes } from '../../reports/wording/wording.ts';
 import { systemTimeIn } from '../../runner/logs/log-time.ts';
 import type { Incident } from './incident.ts';
+import { isTidbProcess } from './programs.ts';
 
 /** The lines of one kill, in the order in which they are logged. Each may be missing. */
 const STAGES = [
@@ -15,6 +16,8 @@ const STAGES = [
   ['reported', /System OOM encountered, victim process: (?<name>[^,]+), pid: (?<pid>\d+)/],
   ['reported', /OOMKilled(?!"?: ?false)/],
 ] as const;
+
+const OTHER_CONTAINER = /tikv|tiflash|\bpd-|lightning|dumpling|tiproxy|cdc|\bdm-/i;
 
 /** Lines of one kill are at most this far apart. */
 const SAME_KILL_MS = 10_000;
@@ -46,7 +49,7 @@ export function parseKillLine(line: string): KillLine | undefined {
 /** Whether a line reports the end of a TiDB server, rather than of another process. */
 export function killsTidb({ stage, name, text }: KillLine): boolean {
   if (stage === 'invoked') return false;
-  return name === undefined ? !/tikv|tiflash|\bpd-/i.test(text) : name.startsWith('tidb');
+  return name === undefined ? !OTHER_CONTAINER.test(text) : isTidbProcess(name);
 }
 
 /** Groups the lines of each kill on one host into one incident. */

@@ -16,11 +16,20 @@ import {
 } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
-import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
-import { isTool, programOfBanner } from './log-writer.ts';
+import { errorsIn, fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
+import { LogWriter } from './log-writer.ts';
 import { isDefect, losesSession, runtimeErrorOf } from './logged-violations.ts';
 import { isAboutMemory, looksLikePanic } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
+import {
+  clientErrorIncident,
+  otherProgramIncident,
+  programAt,
+  receivedRuntimeError,
+  stacksIn,
+  violationsOfClientError,
+} from './other-programs.ts';
+import { isServer } from './programs.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
 import { PAUSE_MS, UnattributedEntries } from './unattributed.ts';
 import { AFTERMATH_MS, UnclaimedPanics } from './unclaimed-panics.ts';
@@ -37,6 +46,12 @@ export interface LogListener {
   event(ms: number, incident: () => Incident, violations?: readonly ContractViolation[]): void;
   /** An entry that mentions memory or a panic, and has no known meaning. */
   unrecognized(entry: LogEntry): void;
+}
+
+interface OtherProgram {
+  readonly program: string;
+  readonly panic: LoggedPanic;
+  readonly isCrash: boolean;
 }
 
 /** Follows the log of one server, and assigns its entries to statements by connection and time. */
@@ -60,8 +75,7 @@ export class ServerLogReader {
   private canSpill = false;
   /** Whether the log has shown why the server ended. */
   private isDown = false;
-  /** Whether the log began with the banner of a program that is no server. */
-  private isOfTool = false;
+  private readonly writer = new LogWriter();
 
   constructor(
     private readonly node: string,
@@ -91,7 +105,13 @@ export class ServerLogReader {
     if (alarm?.race) return;
     const mayPanic = kind === undefined || kind === 'spill failed' || kind === 'failed';
     const panic = mayPanic && recovered && isDefect(recovered) ? recovered : undefined;
-    if (crash && this.isOfTool) this.readToolCrash(entry, ms);
+    this.writer.take(entry.excerpt, 0);
+    const received = kind === undefined || kind === 'crashed' ? receivedIn(entry) : undefined;
+    const other = kind === 'failed' ? undefined : this.otherProgramOf(entry, crash, panic);
+    if (received !== undefined) {
+      const incident = () => clientErrorIncident(entry, received);
+      this.findings.event(ms, incident, violationsOfClientError(received));
+    } else if (other !== undefined) this.readOtherProgram(other, entry, ms);
     else if (entry.isFatal) this.readFatal(entry, ms);
     else if (crash) this.readCrash(entry, ms);
     else if (kind === 'failed' || (panic && losesSession(panic)))
@@ -142,9 +162,7 @@ export class ServerLogReader {
         break;
       case 'other program started':
         // TiDB prints such a banner too when it runs the code of a tool.
-        if (this.hasRun) break;
-        this.isOfTool = isTool(programOfBanner(entry.message));
-        this.isDown = true;
+        this.isDown ||= !this.hasRun;
         break;
       case 'OOM killer':
         this.readKill(entry, ms);
@@ -275,10 +293,26 @@ export class ServerLogReader {
     this.isDown = true;
   }
 
-  private readToolCrash(entry: LogEntry, ms: number): void {
+  /** Undefined unless the entry has a crash or a panic that is not known to be a server's. */
+  private otherProgramOf(
+    entry: LogEntry,
+    crash: LoggedPanic | undefined,
+    recovered: LoggedPanic | undefined,
+  ): OtherProgram | undefined {
+    const panic = crash ?? recovered;
+    if (panic === undefined) return undefined;
+    const program = programAt(stacksIn(entry, panic), this.writer.name, this.node);
+    // Only TiDB raises a limit error, and its workers often log a panic without any sign of TiDB.
+    const isOwnLimit = limitErrorIn(entry)?.isFromClient === false;
+    const isOfServer = isServer(program) || (program === '' && (!crash || isOwnLimit));
+    return isOfServer ? undefined : { program, panic, isCrash: crash !== undefined };
+  }
+
+  private readOtherProgram(other: OtherProgram, entry: LogEntry, ms: number): void {
+    const { program, panic, isCrash } = other;
     const error = limitErrorIn(entry);
-    if (error === undefined) this.findings.unrecognized(entry);
-    else this.readError('client error', entry, ms, error);
+    if (error !== undefined) this.readError('client error', entry, ms, error);
+    else this.findings.event(ms, () => otherProgramIncident(program, entry, panic, isCrash));
   }
 
   private readFatal(entry: LogEntry, ms: number): void {
@@ -317,7 +351,6 @@ export class ServerLogReader {
       this.findings.event(ms, () => eventIncident(event, this.node), violations);
     }
     if (kind === 'no victim') this.noVictimMs = ms;
-    if (kind === 'started') this.isOfTool = false;
     this.shortageMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;
     if (kind !== 'started' && !isCrash) return;
     this.closeAll('server ended');
@@ -363,6 +396,12 @@ export class ServerLogReader {
     if (this.victim === breach) this.victim = undefined;
     this.findings.breach(breach, this.node);
   }
+}
+
+function receivedIn(entry: LogEntry): string | undefined {
+  return errorsIn(entry)
+    .map(receivedRuntimeError)
+    .find((error) => error !== undefined);
 }
 
 function isUnknownPanic(entry: LogEntry): boolean {
