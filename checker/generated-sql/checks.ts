@@ -23,11 +23,13 @@ import {
   type SqlValue,
   wrongUnderQuota,
 } from './records.ts';
+import { TokenWriters } from './token-writers.ts';
 
 interface Comparisons {
   readonly counts: Map<Counter, number>;
   readonly mismatches: { readonly op: Op; readonly mismatch: Mismatch }[];
   readonly scripts: Map<SqlCheck, ScriptValue>;
+  readonly writers: TokenWriters;
 }
 
 interface Wording {
@@ -94,10 +96,11 @@ const SKIPS = [
 
 function checkOf(check: SqlCheck): Check<Comparisons> {
   const { notes } = WORDING[check];
-  return defineCheck(`generated-sql.${check}`, (collector, { counts, mismatches, scripts }) => {
+  return defineCheck(`generated-sql.${check}`, (collector, seen) => {
+    const { counts, mismatches } = seen;
     for (const { op, mismatch } of mismatches) {
       if (mismatch.check !== check) continue;
-      collector.add(op.completedAtUs, violationOf(op, mismatch, scripts.get(check)));
+      collector.add(op.completedAtUs, violationOf(op, mismatch, seen));
     }
     const remarks = notes.flatMap(([counter, text]) =>
       counts.has(counter) ? `${counts.get(counter)} ${text}` : [],
@@ -127,8 +130,10 @@ export function identityOfMismatch(
   };
 }
 
-function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined): StatedViolation {
+function violationOf(op: Op, mismatch: Mismatch, seen: Comparisons): StatedViolation {
   const { check, sql, expected, observed, rows } = mismatch;
+  const script = seen.scripts.get(check);
+  const transactions = seen.writers.involvedIn(op, mismatch);
   const { violation, compared } = WORDING[check];
   const lines = script?.lines;
   const saved = lines ?? script?.unreduced;
@@ -137,7 +142,7 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
   return {
     message: say`${violation}: expected ${{ value: expected }}, got ${{ value: observed }}${remark}`,
     ...(variant !== undefined && { variant }),
-    ops: [op.index],
+    ops: [op.index, ...transactions.slice(1).flatMap((one) => one.op ?? [])],
     evidence: {
       kind: 'symptom',
       // A mismatch that needs faults or other clients may come from any layer.
@@ -145,6 +150,7 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
       expected,
       observed,
       statement: { sql },
+      ...(transactions.length > 0 && { transactions }),
       ...(rows && { rows: { ...rows, title: compared } }),
       ...(saved && { script: saved }),
     },
@@ -154,7 +160,12 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
 export class GeneratedSqlChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
   private readonly met = new Set<string>();
-  private readonly seen: Comparisons = { counts: new Map(), mismatches: [], scripts: new Map() };
+  private readonly seen: Comparisons = {
+    counts: new Map(),
+    mismatches: [],
+    scripts: new Map(),
+    writers: new TokenWriters(),
+  };
 
   observe(op: Op): void {
     const { seen } = this;
@@ -168,6 +179,7 @@ export class GeneratedSqlChecker implements HistoryChecker {
       for (const [counter, n] of Object.entries(counts) as [Counter, number][]) {
         seen.counts.set(counter, (seen.counts.get(counter) ?? 0) + n);
       }
+      seen.writers.add(op);
       if (mismatch !== undefined) seen.mismatches.push({ op, mismatch });
     }
   }

@@ -74,6 +74,17 @@ export interface SqlValue {
   readonly mismatch?: Mismatch;
 }
 
+/**
+ * What a diagram shows of an operation of this case: the statement of its mismatch, or else its
+ * writes. Undefined for any other value.
+ */
+export function decisiveSql(value: unknown): string | undefined {
+  const { statements, counts, mismatch } = (value ?? {}) as Partial<SqlValue>;
+  if (!Array.isArray(statements) || counts === undefined) return undefined;
+  const writes = statements.filter((sql) => /^(?:INSERT|UPDATE|DELETE|REPLACE)\b/.test(sql));
+  return mismatch?.sql ?? (writes.join('; ') || statements.at(-1));
+}
+
 /** The operation that reduces the first mismatch of a check. */
 export const SCRIPT = 'script';
 

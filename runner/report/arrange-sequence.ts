@@ -78,7 +78,15 @@ function aroundViolation(events: readonly SequenceEvent[], most: number): Sequen
   // No party to the violation may vanish behind the many events of another.
   const latest = new Map(events.map((event) => [event.transaction, event]));
   latest.delete(undefined);
-  const kept = new Set([...context.slice(-most / 4), ...[...latest.values()].slice(-most / 4)]);
+  // A statement may have made so many requests that it is far from its own violation.
+  const statements = events.slice(0, at + 1).filter(({ kind }) => kind === 'statement');
+  const running = new Map(statements.map((event) => [event.lane, event]));
+  const kept = new Set([
+    ...context.slice(-most / 4),
+    ...[...latest.values()].slice(-most / 4),
+    ...[...running.values()].slice(-most / 8),
+    ...events.slice(at, at + 1),
+  ]);
   for (const event of candidates.toReversed()) if (kept.size < most) kept.add(event);
   return events.filter((event) => kept.has(event));
 }

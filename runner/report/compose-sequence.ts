@@ -1,3 +1,4 @@
+import { decisiveSql } from '../../checker/generated-sql/records.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
@@ -8,7 +9,7 @@ import type {
   SequenceLane,
   SequenceNote,
 } from '../../reports/model/sequence.ts';
-import { shortened } from '../../reports/terminal/terminal.ts';
+import { oneLine, shortened } from '../../reports/terminal/terminal.ts';
 import { operationWords } from '../../reports/wording/operation-words.ts';
 import { bytes } from '../../reports/wording/wording.ts';
 import type { Evidence } from '../../rules/evidence.ts';
@@ -82,7 +83,7 @@ export function operationEvents(
   const to = only !== undefined && others.length === 0 ? only.name : DATABASE_LANE;
   return ops.map((op) => {
     const { name, role } = transactions.find((one) => one.op === op.index) ?? {};
-    const words = shortened(operationWords(op));
+    const words = shortened(decisiveSql(op.value) ?? operationWords(op));
     // The value of a read is its result.
     const isRead = op.f === 'read' || op.f === LEDGER_F.verify;
     return {
@@ -101,7 +102,7 @@ export function operationEvents(
   });
 }
 
-/** A statement and its quota actions. Its text is on the card above the diagram. */
+/** A statement and its quota actions. */
 export function memoryEvents(statement: WorstStatement): SequenceEvent[] {
   const { node, connection, beganUs, endedUs, errorCode, errorText, actions } = statement;
   const failure = errorCode === undefined ? 'lost' : 'error';
@@ -117,7 +118,7 @@ export function memoryEvents(statement: WorstStatement): SequenceEvent[] {
       atUs: beganUs,
       lane: `connection ${connection}`,
       to: node,
-      text: 'the statement',
+      text: shortened(oneLine(statement.sql)),
       ...(!statement.isLeft && { response }),
     },
     ...actions.map(({ atUs, action, consumed }): SequenceNote => {

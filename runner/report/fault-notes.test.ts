@@ -49,3 +49,18 @@ test.each([
     folded: [{ kind: 'fault' }],
   });
 });
+
+test('a diagram of whole operations shows the faults during them, and restarts between them', () => {
+  const operations = [10, 60].map((second): SequenceEvent => {
+    const atUs = second * SECOND_US;
+    return { kind: 'operation', lane: 'client 0', to: 'database', atUs, text: 'read' };
+  });
+  const faults = [
+    fault('skew', 'tikv-0', 5, 70),
+    fault('partition', 'tikv-1', 9, 11),
+    fault('partition', 'tikv-2', 20, 30),
+    fault('kill', 'tikv-3', 20, 30),
+  ];
+  const { related } = faultNotes(faults, operations, EVIDENCE);
+  expect(related.map(({ lane }) => lane)).toEqual(['tikv-1', 'tikv-3']);
+});

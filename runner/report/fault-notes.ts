@@ -10,6 +10,9 @@ import { lanesOfEvent } from './arrange-sequence.ts';
 /** A fault that ended longer than this before the first event is not shown. */
 const RECENT_US = 30 * SECOND_US;
 
+/** Between two operations, only these faults can lose what the first has written. */
+const RESTARTS: readonly string[] = ['kill', 'power_cut', 'stop', 'restart'];
+
 /** The lanes of faults that act on no single node. */
 export const PD_LANE = 'PD';
 export const CLUSTER_LANE = 'all nodes';
@@ -74,8 +77,7 @@ function hasTouched(
 ): boolean {
   const { fault, hit, effect, atUs, untilUs } = record;
   const { component, region } = evidence;
-  if (lanes.has(DATABASE_LANE))
-    return component !== 'memory' && fault !== 'point' && untilUs >= fromUs;
+  if (lanes.has(DATABASE_LANE)) return untilUs >= fromUs && mayHaveTouched(record, own, evidence);
   const hasChanged = changes.some((change) => change.atUs >= atUs && change.atUs <= untilUs);
   switch (fault) {
     // A replay shows where a point has fired.
@@ -97,6 +99,18 @@ function hasTouched(
       return isOnLane || (hasChanged && changes.some(({ lane }) => lanesOf(record).includes(lane)));
     }
   }
+}
+
+/** A history does not say which nodes served an operation, so only time and kind rule a fault out. */
+function mayHaveTouched(
+  { fault, atUs, untilUs }: FaultRecord,
+  events: readonly SequenceEvent[],
+  evidence: Evidence,
+): boolean {
+  if (evidence.component === 'memory' || fault === 'point') return false;
+  if (fault === 'skew' || fault === 'strobe') return mayFollowClock(evidence);
+  if (evidence.wait !== undefined || RESTARTS.includes(fault)) return true;
+  return events.some((event) => atUs <= endUsOf(event) && event.atUs <= untilUs);
 }
 
 /** Whether an event was on a node during its fault, or soon after. A wait lasts until its event. */

@@ -10,6 +10,7 @@ import {
 import { reportInMemory, retracedInMemory } from '../../testing/runs/failure-in-memory.ts';
 import { checkScript } from '../../testing/samples/ledger-notation.ts';
 import { resolveOptions } from '../settings/options.ts';
+import { optionsOfPlainSeed } from '../soak/plain-soak.ts';
 import { composeHeadline } from './compose-headline.ts';
 
 /** `npm run test:evidence` runs every recipe in full. */
@@ -65,6 +66,34 @@ function namesToDraw({ headline, retraced }: RunReport): string[] {
   return retraced?.steps[0]?.who.match(/^connection \d+/g) ?? [];
 }
 
+/** The statements that a headline names, by their verb or as its evidence, but its diagram lacks. */
+function statementsNotDrawn({ headline, sequence }: RunReport): string[] {
+  const plain = (sql: string): string => sql.replace(/\s+/g, ' ').trim();
+  const drawn = (sequence?.events ?? [])
+    .filter(({ kind }) => kind === 'statement' || kind === 'operation')
+    .map(({ text }) => plain(text));
+  const sentence = headline?.suspect ?? headline?.sentence ?? '';
+  const verbs = sentence.match(/\b(?:SELECT|FOR UPDATE|INSERT|REPLACE|UPDATE|DELETE|COMMIT)\b/g);
+  // A diagram shortens a long statement, and shows the values of its parameters.
+  const start = plain(headline?.evidence?.statement?.sql ?? '').match(/^[^?]{1,100}/);
+  return [...(verbs ?? []), ...(start ?? [])].filter(
+    (named) => !drawn.some((text) => text.includes(named)),
+  );
+}
+
+test.each([
+  ['client.unknownAsFail', 'its INSERT did not commit'],
+  ['sql.unchangedRowNotLocked', 'for the UPDATE of'],
+])('the diagram of %s in generated SQL has the statement of its headline', async (bug, says) => {
+  const options = optionsOfPlainSeed(3, undefined, { bugs: [bug] });
+  const first = await reportInMemory(options);
+  const report = first.awaitsReplay ? await retracedInMemory(options, first) : first;
+  expect(report.headline?.sentence).toContain(says);
+  expect(statementsNotDrawn(report)).toEqual([]);
+  const texts = report.sequence?.events.map(({ text }) => text) ?? [];
+  expect(texts.filter((text) => /clock skew/.test(text))).toEqual([]);
+});
+
 test('a transaction that commits below its own read is drawn once, with both roles', async () => {
   const settings = { runTimeUs: 1e6, nemeses: [], concurrency: 1, bugs: ['txn.commitsAtStart'] };
   const options = resolveOptions('list-append', settings, () => '1');
@@ -89,6 +118,7 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     const { headline, sequence, retraced } = report;
     expect(headline?.evidence?.kind === 'symptom').toBe(bug in WITHOUT_CAUSE);
     expect(opensOnItsStep(report)).toBe(true);
+    expect(statementsNotDrawn(report)).toEqual([]);
     const { component, keys = [], transactions = [] } = headline?.evidence ?? {};
     const says = DEFECT_EVIDENCE[bug]?.[3] ?? '';
     // A suspect is followed by the operations of the symptom.

@@ -297,8 +297,13 @@ class Tracer {
       truth: cluster.truth,
       endUs: cluster.nowUs(),
     };
-    const { events: own, omitted, all } = transactionEvents(recording, evidence, recorder.reads);
-    const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs));
+    const atUs = diagnosis?.atUs ?? read?.atUs ?? failure.atUs;
+    const {
+      events: own,
+      omitted,
+      all,
+    } = transactionEvents(recording, evidence, recorder.reads, atUs);
+    const fromUs = Math.min(failure.atUs, ...own.map((event) => event.atUs));
     const leaders = leaderEvents(cluster, evidence, fromUs, failure.atUs);
     const isOfIds = (evidence.subRule ?? stated.violated) === 'pd.ids';
     const nodes = (isOfIds ? idEvents : nodeEvents)(recorder, evidence, failure.atUs);
@@ -306,7 +311,7 @@ class Tracer {
     const diagramOf = (events: readonly SequenceEvent[]): Sequence =>
       composeSequence({
         ...failure,
-        atUs: diagnosis?.atUs ?? read?.atUs ?? failure.atUs,
+        atUs,
         evidence,
         events: [...leaders, ...points, ...(unnamed ? events.map(unmarked) : events), ...nodes],
       });

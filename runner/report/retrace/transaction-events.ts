@@ -31,13 +31,20 @@ import { type NamedTrace, readerOf } from './recorder.ts';
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;
 const TWO_PHASE = ' (two-phase commit)';
+const BEGINS = /^\s*(?:begin|start transaction)\b/i;
+const ENDS = /^\s*(?:commit|rollback)\s*$/i;
 const ROUTINE = /^\s*(set|begin|start|rollback)\b/i;
 
-/** The events that concern the evidence, and the number of those that were left out. */
+/**
+ * The events that concern the evidence, and the number of those that were left out.
+ *
+ * @param atUs when the rule was violated
+ */
 export function transactionEvents(
   recording: Recording,
   evidence: Evidence,
   reads: readonly StoreRequest[],
+  atUs: number,
 ) {
   const { traces, related, truth } = recording;
   const statements = traces.flatMap((trace) => trace.statements);
@@ -53,7 +60,7 @@ export function transactionEvents(
       foreignArrow(one, name),
     );
   });
-  const events = traces.flatMap((trace) => eventsOf(trace, evidence, truth));
+  const events = traces.flatMap((trace) => eventsOf(trace, evidence, truth, atUs));
   const omitted = statements.length + own.size - events.filter((event) => 'to' in event).length;
   const others = [...events.filter((event) => !('to' in event)), ...foreign];
   return {
@@ -80,8 +87,39 @@ function allArrows(trace: NamedTrace, evidence: Evidence): SequenceArrow[] {
   ]);
 }
 
-function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): SequenceEvent[] {
-  const { name, statements } = trace;
+/** An operation may run several transactions, and the others' locks would seem to be this one's. */
+function statementsOfTransaction(
+  { name, statements }: NamedTrace,
+  evidence: Evidence,
+  atUs: number,
+): readonly SentStatement[] {
+  const { startTs, op } = evidence.transactions?.find((one) => one.name === name) ?? {};
+  if (startTs === undefined || op !== undefined) return statements;
+  const transactions: SentStatement[][] = [[]];
+  for (const statement of statements) {
+    if (BEGINS.test(statement.sql)) transactions.push([]);
+    transactions.at(-1)?.push(statement);
+    if (ENDS.test(statement.sql)) transactions.push([]);
+  }
+  const isOwn = (statement: SentStatement): boolean =>
+    isNamed(statement, evidence) ||
+    isRunningAt(statement, atUs) ||
+    statement.requests.some((one) => startTsOf(one) === startTs);
+  return transactions.filter((all) => all.some(isOwn)).flat();
+}
+
+function isRunningAt(statement: SentStatement, atUs: number): boolean {
+  return statement.atUs <= atUs && atUs <= (statement.end?.atUs ?? atUs);
+}
+
+function eventsOf(
+  trace: NamedTrace,
+  evidence: Evidence,
+  truth: Truth,
+  atUs: number,
+): SequenceEvent[] {
+  const { name } = trace;
+  const statements = statementsOfTransaction(trace, evidence, atUs);
   const requests = statements.flatMap((one) => one.requests);
   const { readTs } = evidence.transactions?.find((one) => one.name === name) ?? {};
   // If an invariant names a key, conflicts and statements on other keys are beside the point.
@@ -96,6 +134,8 @@ function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): Sequence
   const shown = statements.filter(
     (one) =>
       isNamed(one, evidence) ||
+      // Its fault may be a request that it did not send, such as that for a lock.
+      isRunningAt(one, atUs) ||
       one.requests.some(isNotable) ||
       endOf(one)?.outcome !== 'ok' ||
       (!isFocused && !ROUTINE.test(one.sql)),
