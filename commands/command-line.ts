@@ -20,6 +20,7 @@ import { replayCommand } from './replay/replay-command.ts';
 import { runCommand } from './run/run-command.ts';
 import { isSupervised } from './run/supervised-run.ts';
 import { addNightNote } from './shared/night-notes.ts';
+import { print } from './shared/output.ts';
 
 /**
  * Arguments → a command → an exit code. The simulator and the modules of most commands are loaded
@@ -99,7 +100,7 @@ function reportError(error: unknown, given: readonly string[]): number {
     return EXIT.usage;
   }
   if (error instanceof UsageError || error instanceof StoreError) {
-    process.stderr.write(`${printable(pasteable(error.message)).replace(/^/gm, 'wavetank: ')}\n`);
+    print(`${printable(pasteable(error.message)).replace(/^/gm, 'wavetank: ')}\n`, process.stderr);
     return error instanceof UsageError ? EXIT.usage : EXIT.crashed;
   }
   if (error instanceof Interrupted) {

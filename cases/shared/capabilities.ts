@@ -34,7 +34,7 @@ export const LEDGER_CAPABILITIES: Capabilities = {
     'transfers also update the rows that they lock; use TiKV to test such locks',
   housekeeping: ['load', 'admin-check', 'read', 'read-recent', 'probe', 'execution', 'skipped'],
   notChecked: [
-    'Memory: only the queries of the quota probe and of --memory-mix are repeated without a ' +
+    'Memory: only the queries of --quota-probe and of --memory-mix are repeated without a ' +
       'quota and compared.',
     "Isolation: only anomalies that break the ledger's rules or contradict its timestamps are detected.",
   ],

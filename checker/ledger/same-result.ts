@@ -35,7 +35,7 @@ export function checkSameResult(collector: CheckCollector, log: LedgerLog): numb
       },
     }));
   }
-  if (spilled > 0) collector.note = `${spilled} of the quota probe's results were spilled`;
+  if (spilled > 0) collector.note = `${spilled} of the results under a lowered quota were spilled`;
   // The readers were requested explicitly, so a run in which none succeeds has missed its purpose.
   if (log.contract.memoryMix !== undefined && comparedByReaders === 0) {
     collector.inconclusive(

@@ -14,6 +14,8 @@ export type BreachCounts = {
   readonly cancelled: number;
   /** Of the cancelled, those that had spilled before; absent if there were none. */
   readonly cancelledAfterSpill?: number;
+  /** Only throttled, and succeeded; absent if there were none. */
+  readonly throttled?: number;
   /** Ended by a fault, a KILL or another error. */
   readonly interrupted?: number;
   /** Ended in a session panic. */
@@ -29,11 +31,13 @@ export function countBreaches(
   const outcomes = countNames(breaches.map(({ outcome }) => outcome));
   const { spilled = 0, cancelled = 0, interrupted = 0, panicked = 0 } = outcomes;
   const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
+  const throttled = breaches.filter((one) => one.outcome === 'completed' && one.wasThrottled);
   return {
     total: breaches.length,
     spilled,
     cancelled,
     ...(late.length > 0 && { cancelledAfterSpill: late.length }),
+    ...(throttled.length > 0 && { throttled: throttled.length }),
     interrupted,
     panicked,
     duringFaults: countOverlapping(breaches, faults),
@@ -71,16 +75,35 @@ export function describeOutcomes(breaches: BreachCounts, panicked = 'panicked'):
 }
 
 export function outcomesWithoutPanic(breaches: BreachCounts): string[] {
-  const { total, spilled, cancelled, panicked, interrupted } = breaches;
+  const { total, spilled, cancelled, panicked, interrupted, throttled = 0 } = breaches;
   const rest = total - spilled - cancelled - panicked;
   const others =
     interrupted === undefined
       ? some(rest, 'throttled, logged or ended by a fault')
       : [
-          ...some(rest - interrupted, 'completed in memory'),
+          ...some(throttled, 'throttled'),
+          ...some(rest - interrupted - throttled, 'completed in memory'),
           ...some(interrupted, 'ended by a fault or KILL'),
         ];
   return [...degradations(breaches), ...others];
+}
+
+/** What TiDB did to one recurring statement: `spilled 13 times, and was cancelled once`. */
+export function describeEndings(breaches: BreachCounts): string {
+  const { total, spilled, cancelled, panicked, throttled = 0, interrupted = 0 } = breaches;
+  const listed = (counts: Record<string, number>): string[] =>
+    Object.entries(counts).flatMap(([words, n]) =>
+      n > 0 ? `${words} ${n === 1 ? 'once' : `${count(n)} times`}` : [],
+    );
+  const drastic = listed({ spilled, 'was cancelled': cancelled, panicked });
+  const mild = listed({
+    'was throttled and then succeeded': throttled,
+    'completed in memory': total - throttled - interrupted,
+    'was ended by a fault or KILL': interrupted,
+  });
+  const endings = drastic.length > 0 ? drastic : mild;
+  const last = endings.pop();
+  return [...endings, endings.length > 0 ? `and ${last}` : last].join(', ');
 }
 
 /** If statements spilled only before their cancellation, that must not read like no spill. */

@@ -16,6 +16,8 @@ export interface QuotaBreach {
   readonly isOfVerification: boolean;
   /** Whether it wrote to disk, whatever its outcome; absent if that was not visible. */
   readonly hasSpilled?: boolean;
+  /** Whether TiDB has throttled its table readers; absent if that was not visible. */
+  readonly wasThrottled?: boolean;
 }
 
 export type BreachesByOutcome = Readonly<Record<QuotaBreach['outcome'], number>>;
@@ -28,6 +30,7 @@ export function breachesIn({ panics, statements }: Episodes): QuotaBreach[] {
     untilUs: statement.endedUs,
     outcome: panicked.has(nameOf(statement)) ? 'panicked' : outcomeOf(statement),
     hasSpilled: statement.maxDisk > 0,
+    wasThrottled: statement.steps.some(({ action }) => action === 'rate-limit'),
     isOfVerification: isVerification(statement.sql) && reachedOwnQuota(statement),
   }));
 }

@@ -18,6 +18,7 @@ const STATES: Readonly<Record<string, string>> = {
   restart: 'was restarted',
   pause: 'was paused',
   partition: 'was partitioned',
+  clog: 'had a stalled network',
   slow_disk: 'had a slow disk',
   stall_disk: 'had a stalled disk',
   skew: 'had a skewed clock',

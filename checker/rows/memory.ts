@@ -4,6 +4,7 @@ import { type Figure, samplesIn } from '../figures.ts';
 import {
   type BreachCounts,
   countBreaches,
+  describeEndings,
   describeOutcomes,
   provokedBreaches,
 } from '../quota/breach-counts.ts';
@@ -79,21 +80,7 @@ function describeGrowth(counters: MemoryCounters): string[] {
   if (!verification?.total) return [];
   const when = outgrownAtUs === undefined ? '' : ` after ${span(outgrownAtUs)}`;
   const where = ledgers > 1 ? ` in ${count(outgrown)} of ${counted(ledgers, 'ledger seed')}` : when;
-  const { spilled, cancelled, panicked, total } = verification;
-  const endings = [
-    spilled > 0 && `spilled ${times(spilled)}`,
-    cancelled > 0 && `was cancelled ${times(cancelled)}`,
-    panicked > 0 && `panicked ${times(panicked)}`,
-  ].filter((part) => part !== false);
-  const last = endings.pop() ?? `exceeded it ${times(total)}, without a spill or a cancellation`;
-  return [
-    `the verification outgrew its quota${where}:`,
-    `it ${[...endings, endings.length > 0 ? `and ${last}` : last].join(', ')}`,
-  ];
-}
-
-function times(n: number): string {
-  return n === 1 ? 'once' : `${count(n)} times`;
+  return [`the verification outgrew its quota${where}:`, `it ${describeEndings(verification)}`];
 }
 
 function detailsOf({ breaches, verification }: MemoryCounters, verdicts: RowVerdicts): string[] {

@@ -60,7 +60,7 @@ export const FAULT_POINTS = {
   'txn.region-cache-miss': mild(10, 'a region is evicted from the region cache'),
   'txn.early-heartbeat': mild(100, 'the TTL of a primary lock is extended before that is due'),
   'txn.tiny-lock-scan': mild(100, 'GC scans two locks at a time'),
-  'txn.short-ttl': disruptive(100, 'the delay, up to 20 s, is the TTL of a lock', SECOND_US / 2),
+  'txn.short-ttl': disruptive(100, 'a lock gets a short TTL, so it expires early', SECOND_US / 2),
   'txn.skip-secondaries': disruptive(20, 'the keys of a committed transaction stay locked'),
   'txn.skip-cleanup': disruptive(20, 'the locks of a failed statement or transaction stay'),
   'txn.no-retry': disruptive(60, 'a backoff budget is exhausted early'),

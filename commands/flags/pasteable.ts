@@ -1,6 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { PROGRAM_NAME, quoted } from '../../base/format-command.ts';
+import { fitLines } from '../../reports/terminal/fit-lines.ts';
 import type { ProgressStream } from '../../runner/run/progress.ts';
 
 /**
@@ -23,6 +24,6 @@ export function withPasteable(stream: ProgressStream): ProgressStream {
     get columns() {
       return stream.columns ?? 0;
     },
-    write: (text) => stream.write(pasteable(text)),
+    write: (text) => stream.write(fitLines(pasteable(text), stream)),
   };
 }

@@ -13,6 +13,7 @@ import { EXIT } from '../../runner/store/exit-code.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { pasteable } from '../flags/pasteable.ts';
+import { print } from '../shared/output.ts';
 import { findOwnCases } from './own-cases.ts';
 import { type ProjectKind, projectWith } from './project-kinds.ts';
 import { workflowYaml } from './workflows/workflow.ts';
@@ -33,7 +34,7 @@ export async function initCommand(flags: Texts<'target'>): Promise<number> {
 }
 
 function say(line: string): void {
-  process.stdout.write(`${printable(line)}\n`);
+  print(`${printable(line)}\n`);
 }
 
 function write(path: string, text: string, content: string, advice: string): boolean {

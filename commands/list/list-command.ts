@@ -26,7 +26,7 @@ import { targetOf } from '../../runner/settings/target.ts';
 import { soaksOf } from '../../runner/soak/find-run.ts';
 import { readStore } from '../../runner/soak/read-store.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { terminal } from '../shared/output.ts';
+import { print, terminal } from '../shared/output.ts';
 import { LIST_KINDS, type ListKind } from './list-kinds.ts';
 
 type Row = readonly string[];
@@ -64,7 +64,7 @@ export async function listCommand(given: string | undefined, flags: OutFlags): P
     given === undefined
       ? Object.entries(LIST_KINDS)
       : await LISTS[FORMER_KINDS.get(given) ?? oneNamed('list', given, kinds)](flags);
-  process.stdout.write(aligned(rows));
+  print(aligned(rows));
   return EXIT.valid;
 }
 

@@ -52,7 +52,7 @@ export function renderMutantsText(report: MutantsReport, options: TextOptions): 
       .map((run) => `${described(`${name}: invalid`, run)}\n  report: ${run.report}`),
   );
   return `${joined([
-    framed(MUTANT_COLUMNS, results.map(mutantCells)),
+    framed(MUTANT_COLUMNS, results.map(mutantCells), options),
     neverAlone.length > 0 &&
       `checks that are never the only one to detect a defect: ${neverAlone.join(', ')}`,
     ...seen,

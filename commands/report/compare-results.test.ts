@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { compareResults } from '../../reports/comparison/compare.ts';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { renderComparisonText } from '../../reports/text/comparison-text.ts';
 import { comparedRun } from '../../runner/compare/compared-run.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
@@ -82,7 +83,7 @@ test('simulated runs with different seeds have different quota probes', () => {
     });
   expect(compareResults(withSeed('1'), withSeed('1')).notes).toEqual([]);
   expect(compareResults(withSeed('1'), withSeed('2')).notes).toEqual([
-    expect.stringContaining('The quota probes differ'),
+    expect.stringContaining('differ in the queries that exceed a quota on purpose'),
   ]);
 });
 
@@ -117,4 +118,30 @@ test.each([
     exitCode: 2,
     stderr: expect.stringMatching(message),
   });
+});
+
+test('two ledgers with different quota probes compare how their verifications ended', () => {
+  const stored = comparedRun(readStoredReport(join(home, OLD_RUNS[1])));
+  const side = (probe: string, cancelled: number, panicked: number, lengthUs: number) => ({
+    ...stored,
+    lengthUs,
+    setup: [{ name: 'quota-probe', value: probe, role: 'probe' } as const],
+    verification: { total: 20, spilled: 2, cancelled, panicked, duringFaults: 0 },
+  });
+  const comparison = compareResults(side('on', 18, 0, 900), side('off', 0, 1, 300));
+  const text = renderComparisonText(comparison, { colour: false, columns: 80 });
+  expect(text).toContain('A: the verification spilled 2 times, and was cancelled 18 times');
+  expect(text).toContain('B: the verification spilled 2 times, and panicked once');
+  expect(text).not.toMatch(/not comparable|incomparable/);
+});
+
+test('at 80 columns, the name of a figure wraps, and its result stays whole', async () => {
+  const comparison = JSON.parse((await report('ledger-1', 'ledger-2', '--json')).stdout);
+  const figures = (comparison as ResultComparison).figures.map((figure) => ({
+    ...figure,
+    name: `${figure.name} on a very busy day`,
+  }));
+  const text = renderComparisonText({ ...comparison, figures }, { colour: false, columns: 80 });
+  expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([]);
+  expect(text).toContain('  no clear difference\n');
 });

@@ -6,7 +6,7 @@ import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { pasteable } from '../flags/pasteable.ts';
 import { Interrupt } from '../shared/interrupt.ts';
-import { printResult } from '../shared/output.ts';
+import { print, printResult } from '../shared/output.ts';
 import { compareSaved } from './compare-results.ts';
 import { findResult } from './find-result.ts';
 import { doNightTasks } from './night-tasks.ts';
@@ -54,7 +54,7 @@ async function printPage(run: string | undefined, flags: ReportFlags): Promise<s
   }
   const result = await findResult(run, flags);
   // Scripts read the page's path from standard output.
-  if (result.kind === 'soak' && result.overview) process.stderr.write(`${result.overview}\n`);
+  if (result.kind === 'soak' && result.overview) print(`${result.overview}\n`, process.stderr);
   if (result.kind === 'run') await completeReport(result.folder);
   const page = writePage(result, notify);
   process.stdout.write(`report: ${printable(page)}\n`);

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import { loadExtension } from '../../extensions.ts';
 import { printable } from '../../reports/terminal/printable.ts';
-import { wrap } from '../../reports/terminal/wrap.ts';
+import { proseWidth, wrap } from '../../reports/terminal/wrap.ts';
 import type { ServerOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 
@@ -17,7 +17,7 @@ export const RISKS_OF_BREACHES =
 /** Prints a notice, and asks. Throws a `UsageError` unless the user agrees. */
 export async function confirm(lines: readonly string[], flags: ConfirmFlags): Promise<void> {
   if (flags.yes !== true || flags.quiet !== true)
-    process.stderr.write(`${printable(wrap(lines.join('\n')))}\n`);
+    process.stderr.write(`${printable(wrap(lines.join('\n'), proseWidth(process.stderr)))}\n`);
   if (flags.yes === true) return;
   if (!process.stdin.isTTY || !process.stderr.isTTY || process.stdin.readableEnded) {
     throw new UsageError('there is no terminal to confirm this on: add --yes');

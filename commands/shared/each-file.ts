@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { oneLine } from '../../reports/terminal/terminal.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
+import { print } from './output.ts';
 
 /** A file that a command could not read. */
 export interface UnreadableFile {
@@ -33,5 +34,5 @@ export function reportUnreadable(unreadable: readonly UnreadableFile[], read: nu
     oneLine(problem.includes(file) ? problem : `${file}: ${problem}`),
   );
   if (read === 0) throw new UsageError(lines.join('\n'));
-  for (const line of lines) process.stderr.write(`wavetank: ${line}\n`);
+  for (const line of lines) print(`wavetank: ${line}\n`, process.stderr);
 }

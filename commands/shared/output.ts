@@ -1,10 +1,11 @@
+import { fitLines } from '../../reports/terminal/fit-lines.ts';
 import type { TextOptions } from '../../reports/terminal/terminal.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { pasteable } from '../flags/pasteable.ts';
 
 /** Returns a function that prints progress to standard error, except with `--quiet`. */
 export function sayFor({ quiet }: OutputFlags): (text: string) => void {
-  return (text) => void (quiet !== true && process.stderr.write(`${text}\n`));
+  return (text) => void (quiet !== true && print(`${text}\n`, process.stderr));
 }
 
 /** Prints a result as JSON, or as text whose commands can be pasted into this shell. */
@@ -13,10 +14,13 @@ export function printResult(
   result: unknown,
   render: (options: TextOptions) => string,
 ): void {
-  const text = json
-    ? `${JSON.stringify(result)}\n`
-    : pasteable(render({ ...terminal(), verbose: verbose === true }));
-  process.stdout.write(text);
+  if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
+  else print(pasteable(render({ ...terminal(), verbose: verbose === true })));
+}
+
+/** Prints text for a person, so that a terminal breaks no word of it. */
+export function print(text: string, stream: NodeJS.WriteStream = process.stdout): void {
+  stream.write(fitLines(text, stream));
 }
 
 /** The colours and the width of standard output. */

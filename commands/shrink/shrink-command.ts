@@ -94,7 +94,7 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
     `before: ${formatRunSize(before)}`,
     `now:    ${formatRunSize(after)}`,
     ...explainShrunk(report).map((sentence) => fitted(look, sentence)),
-    ...(rows.length === 0 ? [] : [framed(['remaining', 'without it', 'threshold'], rows)]),
+    ...(rows.length === 0 ? [] : [framed(['remaining', 'without it', 'threshold'], rows, look)]),
     tried,
     ...(timedOut === undefined ? [] : [`${counted(timedOut, 'trial')} timed out`]),
     ...(report.report === undefined ? [] : [`report: ${join(report.run, report.report)}`]),

@@ -10,6 +10,7 @@ import {
   reportUnreadable,
   type UnreadableFile,
 } from '../../commands/shared/each-file.ts';
+import { print, terminal } from '../../commands/shared/output.ts';
 import { withoutRotationTime } from '../../runner/logs/log-time.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
@@ -59,8 +60,8 @@ export async function explainCommand(
     logs,
     unreadable,
   };
-  const text = flags.json === true ? `${JSON.stringify(result)}\n` : renderExplanation(result);
-  process.stdout.write(text);
+  if (flags.json === true) process.stdout.write(`${JSON.stringify(result)}\n`);
+  else print(renderExplanation(result, terminal().columns));
   return failed.length > 0 ? EXIT.usage : EXIT.valid;
 }
 

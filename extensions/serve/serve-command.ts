@@ -3,6 +3,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
+import { print } from '../../commands/shared/output.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
 import { mainRuleOf } from '../../rules/catalogue/index.ts';
 import { render } from '../../rules/render.ts';
@@ -63,7 +64,7 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
       if (flags.log === true) process.stderr.write(`${node} ${line}\n`);
     },
     record: (...file) => data.record(...file),
-    say: (message) => process.stdout.write(`${message}\n`),
+    say: (message) => print(`${message}\n`),
   });
   let pd: PdServer | undefined;
   try {
@@ -77,7 +78,7 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
     const lines = [welcome, ...subject.opened(serving.cluster)];
     if (pd !== undefined) lines.push(`PD listens on http://${flags.host}:${pd.port}/pd/api/v1`);
     if (data.path !== undefined) lines.push(`the nodes write tidb.log below ${data.path}/`);
-    process.stdout.write(`${lines.join('\n')}\n`);
+    print(`${lines.join('\n')}\n`);
 
     await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM'), serving.ended]);
   } finally {
@@ -97,7 +98,7 @@ async function live(flags: ServeFlags): Promise<Subject> {
   const { tidbConfig: file } = flags;
   const { configuration = {}, ignored = [] } = file === undefined ? {} : readTidbToml(file);
   const remark = `${file}: ignored, because they are not simulated: ${ignored.join(', ')}\n`;
-  if (ignored.length > 0) process.stderr.write(remark);
+  if (ignored.length > 0) print(remark, process.stderr);
   // Imported late, so that usage errors appear at once.
   const { liveWorld } = await import('./serve.ts');
   const { Injector } = await import('../../nemesis/inject/inject.ts');
@@ -106,7 +107,7 @@ async function live(flags: ServeFlags): Promise<Subject> {
   const onBroken = ({ stack }: Error): void => warn(`internal error; please report it\n${stack}`);
   // In wall time, to match the log of the user's application.
   const printFault = (event: string) =>
-    process.stdout.write(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
+    print(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
   return {
     options,
     when: '',

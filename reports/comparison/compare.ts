@@ -1,5 +1,6 @@
 /** Compares two runs or two soaks: their set-up, their failures, and their figures. */
 import type { Figure, FigureCondition } from '../../checker/figures.ts';
+import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { ComparedSide, ResultComparison } from '../model/comparison.ts';
 import { compareFailures, type FailuresOfResult } from './compare-failures.ts';
 import { compareFigures, type FigureRules, SIGNIFICANCE } from './compare-figures.ts';
@@ -15,6 +16,8 @@ export interface ComparedResult extends FailuresOfResult {
   /** The length of its workload, or the longest that a soak may generate. */
   readonly lengthUs: number;
   readonly runs: readonly SampledRun[];
+  /** Only of a ledger run: the quota breaches of its verification. */
+  readonly verification?: BreachCounts | undefined;
 }
 
 export interface SetupEntry {
@@ -55,14 +58,14 @@ export function compareResults(
     b: b.side,
     setup: withoutImpliedPlan(differences).map(({ role: _, ...difference }) => difference),
     failures: compareFailures(a, b),
+    ...verificationsOf(a, b),
     figures: compareFigures(runsOfA, runsOfB, { design, level, isComparable }),
     notes: [
       a.isSimulated !== b.isSimulated &&
         'Only one result is simulated, so no figure is comparable.',
       loads.length > 0 && `The loads differ (${loads.join(', ')}), so no figure is comparable.`,
       isSameLoad && differs.machine && NOTES.machine,
-      isSameLoad && differs.probe && NOTES.probe,
-      isSameLoad && differs.length && NOTES.length,
+      isSameLoad && (differs.probe || differs.length) && noteOnWorkloads(differs),
       isSameLoad && isReal && lacksMachine && NOTES.unknownMachine,
     ].filter((note) => note !== false),
   };
@@ -72,14 +75,26 @@ const NOTES = {
   machine:
     'The machines differ, so throughput, latency, downtime and the memory of the servers are ' +
     'not comparable.',
-  probe:
-    'The quota probes differ, so the outcomes of quota breaches and the memory of the servers ' +
-    'are not comparable.',
-  length:
-    'The workloads differ in length, so peaks of memory and the outcomes of quota breaches are ' +
-    'not comparable.',
   unknownMachine: 'An earlier release did not record its machine, which is assumed to be the same.',
 } as const;
+
+function noteOnWorkloads({ probe, length }: Record<FigureCondition, boolean>): string {
+  const ways = [
+    length && 'in length',
+    probe && 'in the queries that exceed a quota on purpose (--quota-probe)',
+  ];
+  const peaks = length ? 'peaks of memory' : "the peaks of the servers' memory";
+  const figures = `${peaks} and the percentages of all quota breaches`;
+  return `The workloads differ ${ways.filter(Boolean).join(' and ')}, so ${figures} are left out.`;
+}
+
+/** These counts need no test, and do not include the breaches that other queries provoke. */
+function verificationsOf(
+  { verification: a }: ComparedResult,
+  { verification: b }: ComparedResult,
+): Pick<ResultComparison, 'verification'> {
+  return a && b && a.total + b.total > 0 ? { verification: { a, b } } : {};
+}
 
 function differencesOf(a: ComparedResult, b: ComparedResult) {
   const valueIn = ({ setup }: ComparedResult, wanted: string): string =>

@@ -6,6 +6,7 @@ import { formatSize } from '../../base/size.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { FigureUnit } from '../../checker/figures.ts';
+import { describeEndings } from '../../checker/quota/breach-counts.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type {
   ComparedFailure,
@@ -84,16 +85,27 @@ export function describeResult({ result }: Pick<ComparedFigure, 'result'>): stri
   return result === 'too few samples' ? 'cannot tell' : result;
 }
 
-/** `other figures: 3 with no clear difference, cannot tell for 4, 2 incomparable`. */
+/** `other figures: 3 with no clear difference, cannot tell for 4, 2 left out`. */
 export function describeOthers(
   figures: readonly ComparedFigure[],
   label = 'other figures',
 ): string {
   const counts = [...groupBy(figures, describeResult)].map(([result, { length }]) => {
     if (result === 'cannot tell') return `${result} for ${length}`;
-    return `${length} ${result === 'incomparable' ? '' : 'with '}${result}`;
+    return result === 'incomparable' ? `${length} left out` : `${length} with ${result}`;
   });
   return `${label}: ${counts.join(', ')}`;
+}
+
+/** One line for each side: `A: the verification spilled 13 times, and panicked once`. */
+export function describeVerifications(
+  verification: NonNullable<ResultComparison['verification']>,
+): string[] {
+  return (['a', 'b'] as const).map((side) => {
+    const breaches = verification[side];
+    const endings = breaches.total === 0 ? 'stayed within its quota' : describeEndings(breaches);
+    return `${side.toUpperCase()}: the verification ${endings}`;
+  });
 }
 
 /** `lost data, a leak in 3 seeds`. */

@@ -1,5 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FigureUnit } from '../../checker/figures.ts';
+import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { HarmSummary } from './failure-group.ts';
 
 /** Output of `report A B --json`. Every change is that from A to B. */
@@ -16,6 +17,8 @@ export interface ResultComparison {
   readonly setup: readonly SetupDifference[];
   /** The failures of either result, the worst harm first. */
   readonly failures: readonly ComparedFailure[];
+  /** Of two ledger runs: the quota breaches of the verification in each, if either had one. */
+  readonly verification?: { readonly a: BreachCounts; readonly b: BreachCounts };
   /** Those that are worse or better come first, the largest change first. */
   readonly figures: readonly ComparedFigure[];
   /** Which figures are incomparable and why, and what was assumed; one sentence each. */

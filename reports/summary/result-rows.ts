@@ -2,7 +2,6 @@
  * The rows below a verdict, of a run or of a soak. Each check words its own row from its counters
  * (`checker/rows/run-check.ts`). This file adds what concerns all checks.
  */
-import { counted } from '../../base/counted.ts';
 import type { Counters } from '../../checker/counters.ts';
 import { declarationOf, RUN_CHECKS } from '../../checker/rows/catalogue.ts';
 import { isSubjectOf, type RowViolation } from '../../checker/rows/row-subject.ts';
@@ -93,10 +92,12 @@ export function notCheckedRow(
   // Counting a single one would take as much room as naming it.
   const named = all.length > GAPS_NAMED + 1 ? all.slice(0, GAPS_NAMED) : all;
   const others = all.slice(named.length);
-  const more = others.length === 0 ? [] : [`and ${counted(others.length, 'more subject')}`];
+  const more = others.length === 0 ? [] : [`and ${others.length} more in the report`];
   const details = [
-    ...(others.length === 0 ? [] : [`these are: ${others.join('; ')}`]),
-    ...(unexercised.length === 0 ? [] : [`checks without a case: ${unexercised.join(', ')}`]),
+    ...(others.length === 0 ? [] : [`also not checked: ${others.join('; ')}`]),
+    ...(unexercised.length === 0
+      ? []
+      : [`checks that had nothing to examine: ${unexercised.join(', ')}`]),
   ];
   const line = [...named, ...more].join('; ') || 'nothing';
   return { name: 'not checked', lines: [line], ...(details.length > 0 && { details }) };

@@ -1,6 +1,7 @@
 /** The cases that each rule of a run examined and skipped. */
 import { count, counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { declarationOf } from '../../checker/rows/catalogue.ts';
 import { isRuleId, RULES } from '../../rules/catalogue/index.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import type { ReportedCheck } from '../model/run-report.ts';
@@ -21,15 +22,12 @@ export function describeCounts({ rule, examined, skipped }: RuleCounts): string 
 /** One sentence for each reason for which rules skipped cases. */
 export function skippedCases(checks: readonly Counted[]): string[] {
   const skipping = checks.flatMap(countsIn).filter(({ skipped }) => skipped !== undefined);
-  const byReason = groupBy(
-    skipping,
-    ({ rule }) => (isRuleId(rule) ? RULES[rule].skips : undefined) ?? '',
-  );
+  const byReason = groupBy(skipping, ({ rule }) => declarationOf(rule)?.skips ?? '');
   return [...byReason].map(([reason, rules]) => {
     const counts = rules.map(
       ({ rule, examined, skipped = 0 }) =>
         `${rule} (${count(skipped)} of ${count(examined + skipped)})`,
     );
-    return `Skipped if ${reason}: ${counts.join(', ')}.`;
+    return `Skipped${reason && ` if ${reason}`}: ${counts.join(', ')}.`;
   });
 }

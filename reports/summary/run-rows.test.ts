@@ -145,7 +145,7 @@ test('of many gaps, the terminal counts the last ones and --verbose names them',
   const checks = ['order', 'overshoot', 'clean-cancel', 'no-leak', 'audit', 'tmp-storage'].map(
     (name) => idle(`quota.${name}`),
   );
-  expect(textOf(checks)).toContain('and 2 more subjects');
+  expect(textOf(checks)).toContain('and 2 more in the report');
   expect(textOf(checks, {}, true)).toContain('the limit on temporary files');
 });
 

@@ -1,6 +1,11 @@
 /** Width of terminal output that must not wrap on its own. */
 export const TERMINAL_COLUMNS = 100;
 
+/** The width of prose that is wrapped in a file or a pipe too. */
+export function proseWidth({ columns = TERMINAL_COLUMNS }: { readonly columns?: number }): number {
+  return Math.min(columns, TERMINAL_COLUMNS);
+}
+
 /** Breaks lines at spaces, and indents their continuations. A longer word stays whole. */
 export function wrap(text: string, width = TERMINAL_COLUMNS): string {
   return text

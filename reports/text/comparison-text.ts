@@ -1,16 +1,14 @@
 import { counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import {
-  byWorsening,
   describeChange,
   describeComparison,
   describeFailureHarms,
   describeOthers,
   describeResult,
+  describeVerifications,
   formatFigure,
   hasChanged,
-  isUndecided,
-  looksWorse,
 } from '../comparison/comparison-words.ts';
 import type { ComparedFailure, ComparedFigure, ResultComparison } from '../model/comparison.ts';
 import {
@@ -21,16 +19,19 @@ import {
   shortened,
   type TextOptions,
 } from '../terminal/terminal.ts';
+import { fill } from '../terminal/wrap.ts';
 import { signed } from '../wording/wording.ts';
 import { rowLines } from './row-lines.ts';
 
 /** The page and `--verbose` have all. */
 const FAILURES_SHOWN = 5;
 const UNCHANGED_SHOWN = 6;
+const NAME_COLUMNS_MIN = 20;
+const GAP = '  ';
 
 /** What has changed, then the set-up, the failures, and a table of the figures. */
 export function renderComparisonText(comparison: ResultComparison, options: TextOptions): string {
-  const { setup, notes, page } = comparison;
+  const { setup, verification, notes, page } = comparison;
   const sides = (['a', 'b'] as const).map((side) => {
     const { title, verdict, folder } = comparison[side];
     return { name: side.toUpperCase(), lines: [`${signed(verdict)}: ${title}`, folder] };
@@ -40,6 +41,7 @@ export function renderComparisonText(comparison: ResultComparison, options: Text
     ...sides,
     { name: 'set-up', lines: differences.length === 0 ? ['the same'] : differences },
     { name: 'failures', lines: failureLines(comparison, options) },
+    { name: 'memory', lines: verification ? describeVerifications(verification) : [] },
   ];
   const lines = [
     fitted(options, painted(options, 'plain', `From A to B: ${describeComparison(comparison)}`)),
@@ -68,10 +70,9 @@ function failureLines({ failures, kind }: ResultComparison, { verbose }: TextOpt
 }
 
 function figureLines(figures: readonly ComparedFigure[], options: TextOptions): string[] {
-  // A row that cannot tell is noise, unless its values look worse.
-  const suspects = figures.filter((one) => isUndecided(one) && looksWorse(one)).sort(byWorsening);
+  // Figures without enough samples are one line. The first line names the one that looks worst.
   const unchanged = figures.filter(({ result }) => result === 'no clear difference');
-  const others = [...suspects, ...unchanged].slice(0, UNCHANGED_SHOWN);
+  const others = unchanged.slice(0, UNCHANGED_SHOWN);
   const shown = options.verbose ? figures : [...figures.filter(hasChanged), ...others];
   if (shown.length === 0) return figures.length === 0 ? [] : [describeOthers(figures, 'figures')];
   const cells = shown.map((figure) => {
@@ -82,13 +83,16 @@ function figureLines(figures: readonly ComparedFigure[], options: TextOptions): 
     return [oneLine(name), formatFigure(a, unit), formatFigure(b, unit), verdict] as const;
   });
   const table = [['figure', 'A', 'B', ''] as const, ...cells];
-  const widthOf = (column: 0 | 1 | 2): number =>
+  const widthOf = (column: 0 | 1 | 2 | 3): number =>
     Math.max(...table.map((row) => row[column].length));
-  const lines = table.map(([name, a, b, verdict]) =>
-    [name.padEnd(widthOf(0)), a.padStart(widthOf(1)), b.padStart(widthOf(2)), verdict]
-      .join('  ')
-      .trimEnd(),
-  );
+  // A long name continues on further lines, so that the table fits the terminal.
+  const room = (options.columns ?? Number.POSITIVE_INFINITY) - widthOf(1) - widthOf(2) - widthOf(3);
+  const nameWidth = Math.min(widthOf(0), Math.max(NAME_COLUMNS_MIN, room - 3 * GAP.length));
+  const lines = table.flatMap(([name, a, b, verdict]) => {
+    const [first = '', ...rest] = fill(name.split(' '), nameWidth, GAP);
+    const row = [first.padEnd(nameWidth), a.padStart(widthOf(1)), b.padStart(widthOf(2)), verdict];
+    return [row.join(GAP).trimEnd(), ...rest];
+  });
   const hidden = figures.filter((figure) => !shown.includes(figure));
   return hidden.length === 0 ? lines : [...lines, describeOthers(hidden)];
 }

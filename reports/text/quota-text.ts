@@ -4,7 +4,7 @@ import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
 import { checkCounts, isNotExercised, whyNotExercised } from '../summary/check-counts.ts';
 import { framed } from '../terminal/framed.ts';
 import { joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
-import { wrap } from '../terminal/wrap.ts';
+import { proseWidth, wrap } from '../terminal/wrap.ts';
 import {
   conclusionsOf,
   ESTIMATE_NOTICE,
@@ -19,9 +19,10 @@ import { failedLines, nameOfLine, signed, VERDICT_SIGN } from '../wording/wordin
 /** The table of quotas, the conclusions and findings of each target, and the verdict. */
 export function renderQuotaText(report: QuotaReport, options: TextOptions): string {
   const { verdict, targets, isEstimate } = report;
+  const width = proseWidth(options);
   const last = [
     painted(options, verdict, signed(verdict, verdictLabel(report))),
-    wrap(oneLine(report.cause)),
+    wrap(oneLine(report.cause), width),
     report.report !== '' &&
       targets.some((target) => target.findings?.length) &&
       findingsFolderLine(
@@ -31,23 +32,23 @@ export function renderQuotaText(report: QuotaReport, options: TextOptions): stri
     report.report !== '' && `report: ${report.report}`,
   ];
   const parts = [
-    isEstimate && wrap(ESTIMATE_NOTICE),
-    wrap((report.ignored ?? []).map((text) => `ignored: ${oneLine(text)}`).join('\n')),
-    table(report),
+    isEstimate && wrap(ESTIMATE_NOTICE, width),
+    wrap((report.ignored ?? []).map((text) => `ignored: ${oneLine(text)}`).join('\n'), width),
+    table(report, options),
     ...targets.map((target) => findings(target, options)),
     joined(last),
   ];
   return `${joined(parts, '\n\n')}\n`;
 }
 
-function table(report: QuotaReport): string {
+function table(report: QuotaReport, options: TextOptions): string {
   const all = quotaRows(report.targets);
   const isRepetitive = (at: number): boolean =>
     [-2, -1, 0, 1].every((by) => isCleanlyCancelled(all[at + by]));
   const rows = all.filter((_, at) => !isRepetitive(at));
   const omitted = all.length - rows.length;
   return joined([
-    tableOf(rows, report),
+    tableOf(rows, report, options),
     omitted > 0 && `not shown: ${counted(omitted, 'quota')} at which every round was cancelled`,
   ]);
 }
@@ -65,7 +66,11 @@ function isCleanlyCancelled(row: QuotaRow | undefined): boolean {
   );
 }
 
-function tableOf(rows: readonly QuotaRow[], { targets, isEstimate }: QuotaReport): string {
+function tableOf(
+  rows: readonly QuotaRow[],
+  { targets, isEstimate }: QuotaReport,
+  options: TextOptions,
+): string {
   if (rows.length === 0) return '';
   const sweep = targets.flatMap(({ executions }) => executions);
   const labels = rows.map((row) => labelOf(row, sweep).replace(' with ', ' with\n'));
@@ -83,7 +88,11 @@ function tableOf(rows: readonly QuotaRow[], { targets, isEstimate }: QuotaReport
         result,
       ];
     });
-    return framed(['quota', 'ending', 'memory', 'disk', ...ifMeasured('time'), 'result'], body);
+    return framed(
+      ['quota', 'ending', 'memory', 'disk', ...ifMeasured('time'), 'result'],
+      body,
+      options,
+    );
   }
   const body = rows.map(({ cells }, i) => [
     labels[i] ?? '',
@@ -96,7 +105,7 @@ function tableOf(rows: readonly QuotaRow[], { targets, isEstimate }: QuotaReport
     }),
   ]);
   const head = targets.map(({ version, server }) => `${oneLine(version)}\n${oneLine(server)}`);
-  return framed(['quota', ...head], body);
+  return framed(['quota', ...head], body, options);
 }
 
 function findings(target: TargetSweep, options: TextOptions): string {
@@ -118,5 +127,5 @@ function findings(target: TargetSweep, options: TextOptions): string {
     ...notExamined.map((text) => `not examined: ${oneLine(text)}`),
   ];
   const title = painted(options, 'plain', oneLine(`${version}, ${server}`));
-  return joined([title, wrap(lines.map((line) => `  ${line}`).join('\n'))]);
+  return joined([title, wrap(lines.map((line) => `  ${line}`).join('\n'), proseWidth(options))]);
 }

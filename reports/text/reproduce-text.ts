@@ -4,7 +4,8 @@ import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { framed } from '../terminal/framed.ts';
 import { joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
-import { TERMINAL_COLUMNS, wrap, wrapCommand } from '../terminal/wrap.ts';
+import { proseWidth, wrap, wrapCommand } from '../terminal/wrap.ts';
+import { nameOfAction } from '../wording/memory-words.ts';
 import { actionCounts, describePanics } from '../wording/panics.ts';
 import {
   costOf,
@@ -24,7 +25,7 @@ const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
     memory === undefined ? '' : `${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`,
   actions: (summary) =>
     actionCounts(summary)
-      .map(([name, times]) => `${name} ${count(times)}`)
+      .map(([name, times]) => `${nameOfAction(name)} ${count(times)}`)
       .join(', '),
   cost: costOf,
 };
@@ -39,14 +40,14 @@ const LABEL_WIDTH = 15;
  */
 export function renderReproduction(report: Reproduction, options: TextOptions, page = ''): string {
   const { verdict, words, cause } = outcomeOf(report);
-  const width = Math.min(options.columns ?? TERMINAL_COLUMNS, TERMINAL_COLUMNS);
+  const width = proseWidth(options);
   const result = joined([
     painted(options, verdict, wrap(signed(verdict, `${words}: ${cause}`), width)),
     ...report.columns.map((column) => wrap(oneLine(resultOf(column)), width)),
     page !== '' && `report: ${page}`,
     nextCommand(report),
   ]);
-  return `${joined([options.verbose === true && detailsOf(report), result], '\n\n')}\n`;
+  return `${joined([options.verbose === true && detailsOf(report, width), result], '\n\n')}\n`;
 }
 
 function resultOf({ title, summary, trouble }: ColumnResult): string {
@@ -63,31 +64,31 @@ function nextCommand({ issue, quick }: Reproduction): string {
 }
 
 /** The runs side by side: their figures, then the log of the worst statement beside the issue's. */
-function detailsOf(report: Reproduction): string {
+function detailsOf(report: Reproduction, width: number): string {
   const { columns, quick } = report;
-  const deviations = quick?.map((text) => wrap(`- ${text}`));
+  const deviations = quick?.map((text) => wrap(`- ${text}`, width));
   const parts = [
-    figures(columns),
-    logs(report),
-    wrap(logNotes(report).join('\n')),
-    ...columns.map(nextSteps),
+    figures(columns, width),
+    logs(report, width),
+    wrap(logNotes(report).join('\n'), width),
+    ...columns.map((column) => nextSteps(column, width)),
     deviations && ['--quick differs from the full scenario:', ...deviations].join('\n'),
   ];
   return joined(parts, '\n\n');
 }
 
-function figures(columns: readonly ColumnResult[]): string {
+function figures(columns: readonly ColumnResult[], width: number): string {
   const rows = [['verdict', ...columns.map(({ summary, trouble }) => summary?.verdict ?? trouble)]];
   for (const [name, figure] of Object.entries(ROWS)) {
     rows.push([name, ...columns.map(({ summary }) => (summary ? figure(summary) : ''))]);
   }
-  const widths = equalWidths(columns.length, TERMINAL_COLUMNS - LABEL_WIDTH - 1);
-  return framed(['', ...columns.map(({ title }) => title)], rows, [LABEL_WIDTH, ...widths]);
+  const widths = [LABEL_WIDTH, ...equalWidths(columns.length, width - LABEL_WIDTH - 1)];
+  return framed(['', ...columns.map(({ title }) => title)], rows, { widths });
 }
 
-function logs(report: Reproduction): string {
+function logs(report: Reproduction, width: number): string {
   const { head, rows } = logTable(report, formatLineRun);
-  return framed(head, rows, equalWidths(head.length, TERMINAL_COLUMNS));
+  return framed(head, rows, { widths: equalWidths(head.length, width) });
 }
 
 /** Widths of table columns that fill `total`, with a border before each and one at the end. */
@@ -95,7 +96,7 @@ function equalWidths(columns: number, total: number): number[] {
   return Array.from({ length: columns }, () => Math.floor((total - 1) / columns) - 1);
 }
 
-function nextSteps({ title, summary, command }: ColumnResult): string {
+function nextSteps({ title, summary, command }: ColumnResult, width: number): string {
   const page = summary?.report ?? '';
-  return joined([`${title}:`, page !== '' && `report: ${page}`, wrapCommand(command)]);
+  return joined([`${title}:`, page !== '' && `report: ${page}`, wrapCommand(command, width)]);
 }

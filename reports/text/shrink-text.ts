@@ -25,9 +25,9 @@ export function describeNoReturn({
     return [`The failure is no race: it recurred in all ${branches} runs with other timing.`];
   const when = lostAtUs > seconds * 1e6 ? ', during the final operations and reads' : '';
   const from = openAtUs === 0 ? 'the start' : span(openAtUs);
-  return [
-    `The failure depends on timing. The deciding step is probably between ${from} and ${span(lostAtUs)}${when}.`,
-  ];
+  const until = span(lostAtUs);
+  const place = from === until ? `at ${until}` : `between ${from} and ${until}`;
+  return [`The failure depends on timing. The deciding step is probably ${place}${when}.`];
 }
 
 /** Sentences on a shrunk run: a lowered quota, and when its failure became inevitable. */

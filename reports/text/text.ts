@@ -6,6 +6,7 @@ import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { checkCounts } from '../summary/check-counts.ts';
 import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
+import { describeLargest, nameOfAction } from '../wording/memory-words.ts';
 import { actionCounts } from '../wording/panics.ts';
 import { clusterFacts } from '../wording/real-cluster.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../wording/recovery.ts';
@@ -123,7 +124,9 @@ function memory(summary: RunSummary): string {
   const { memory: used, peakMemoryBytes } = summary;
   const harness = `harness ${bytes(peakMemoryBytes)}`;
   if (used === undefined || used.quota === 0) return harness;
-  const actions = actionCounts(summary).map(([name, times]) => `${name} ${count(times)}`);
-  const tracked = `largest statement ${bytes(used.peakTracked)}, quota ${bytes(used.quota)}`;
+  const actions = actionCounts(summary).map(
+    ([name, times]) => `${nameOfAction(name)} ${count(times)}`,
+  );
+  const tracked = `largest statement ${describeLargest(used)}`;
   return [tracked, ...actions, harness].join(', ');
 }

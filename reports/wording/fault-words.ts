@@ -16,6 +16,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   power_cut: 'power cut of',
   skew: 'clock skew of',
   strobe: 'clock strobe of',
+  clog: 'network stall of',
   slow_disk: 'slow disk of',
   stall_disk: 'disk stall of',
   schema_change: 'schema change of',

@@ -25,7 +25,7 @@ export const QUOTA_RULES = declareRules(
       unit: 'cancellation',
     },
     'quota.order.rate-limit': {
-      text: 'the rate limit throttles only active readers, and delegates at their last token',
+      text: 'the rate limit throttles only active readers, and leaves their last token to the next action',
       unit: 'action',
     },
     'quota.order.cancel-last': {

@@ -1,4 +1,5 @@
 import { count } from '../../base/counted.ts';
+import { MEMORY, type MemoryCounters } from '../../checker/rows/memory.ts';
 import { countPerformance, PERFORMANCE } from '../../checker/rows/performance.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { ComparedResult } from '../../reports/comparison/compare.ts';
@@ -49,6 +50,7 @@ export function comparedRun(report: RunReport): ComparedResult {
       return { check, cause, violations: own, harms: harmsOf([own]), count: 1 };
     }),
     expected: violations.filter(({ isExpected }) => isExpected),
+    verification: (summary.counters?.[MEMORY.name] as MemoryCounters | undefined)?.verification,
     runs: [{ seed, case: summary.case, figures: figuresOf(counters) }],
   };
 }

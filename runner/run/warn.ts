@@ -1,4 +1,6 @@
+import { fitLines } from '../../reports/terminal/fit-lines.ts';
+
 /** Prints a warning to standard error, even with `--quiet`. */
 export function warn(text: string): void {
-  process.stderr.write(`wavetank: ${text}\n`);
+  process.stderr.write(fitLines(`wavetank: ${text}\n`, process.stderr));
 }

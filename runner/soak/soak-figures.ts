@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { cached } from '../../base/cached.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import type { Figure } from '../../checker/figures.ts';
+import { describeFaultKind } from '../../checker/recovery/downtime-words.ts';
 import { figuresOf, type SampledRun, valueOfFigure } from '../../reports/comparison/sampled-run.ts';
 import type { SeedResult } from './results-log.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
@@ -48,10 +49,19 @@ export function readFigures(folder: SoakFolder): SampledRun[] | undefined {
     const figureOf = ([position = -1, ...samples]: readonly number[]): Figure[] => {
       const definition = file.figures[position];
       const isIntact = samples.length > 0 && samples.every(Number.isFinite);
-      return definition && isIntact ? [{ ...definition, samples }] : [];
+      return definition && isIntact
+        ? [{ ...definition, name: presentName(definition.name), samples }]
+        : [];
     };
     return file.seeds.map(([seed, name, ...lists]) => {
       return { seed, case: name, figures: lists.flatMap(figureOf) };
     });
   });
+}
+
+/** Figures are matched by name, and earlier releases named this fault by its identifier. */
+function presentName(name: string): string {
+  const [former, component] = /during the fault "clog"(?: on (.+))?$/.exec(name) ?? [];
+  const kind = ['clog', component?.replace(/^a /, '').toLowerCase()].filter(Boolean).join(' ');
+  return former === undefined ? name : name.replace(former, describeFaultKind(kind));
 }

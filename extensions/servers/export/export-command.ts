@@ -1,4 +1,5 @@
 import { UsageError } from '../../../base/usage-error.ts';
+import { print } from '../../../commands/shared/output.ts';
 import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
 import { ANY_SIZE } from '../../../nemesis/faults/targets.ts';
 import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
@@ -36,7 +37,7 @@ export async function exportCommand(flags: ExportFlags): Promise<number> {
   if (skipped !== '' && flags.skipUnsupported !== true) {
     throw new UsageError(`${skipped}\nadd --skip-unsupported to export the other faults`);
   }
-  if (skipped !== '') process.stderr.write(`${skipped}\n`);
+  if (skipped !== '') print(`${skipped}\n`, process.stderr);
   if (unsupported.some(isOptional)) {
     warn(summaryOf(unsupported, plan.faults.length));
     warn('no fault is skipped in a plan with --nemesis random_kill');
