@@ -23,12 +23,14 @@ export class PendingInvocation implements Call {
   value = -1;
   readonly tape: Tape;
   private line = 0;
+  private position = 0;
 
   constructor(scalars: Scalars) {
     this.tape = new Tape(scalars, FIRST_CAPACITY);
   }
 
-  set(operation: number, line: number, { tape, f, key, value }: Call): void {
+  set(operation: number, line: number, position: number, { tape, f, key, value }: Call): void {
+    this.position = position;
     this.operation = operation;
     this.line = line;
     this.f = f;
@@ -47,9 +49,14 @@ export class PendingInvocation implements Call {
     return contradicts(scalars.textOf(this.f), this.tape.plainAt(0), tape.plainAt(value), isOk);
   }
 
-  describeContradiction(line: number, completion: Call): string {
+  describeContradiction(line: number, position: number, completion: Call): string {
+    // A whole history may be on one line.
+    const [own, other] =
+      line === this.line
+        ? [`(operation ${this.position})`, `in line ${line} (operation ${position})`]
+        : [`in line ${this.line}`, `in line ${line}`];
     const events = `${textOf(this)} completes as ${textOf(completion)}`;
-    return `the completion in line ${line} contradicts its invocation in line ${this.line}: ${events}`;
+    return `the completion ${other} contradicts its invocation ${own}: ${events}`;
   }
 
   /** The usual case, decided without allocating: the completion only replaces some nils. */

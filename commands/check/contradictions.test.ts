@@ -91,3 +91,8 @@ test.each([
       'the completion in line 4 contradicts its invocation in line 1: write 6 completes as read nil',
   });
 });
+
+test('in a history on one line, the two operations are named by their positions', async () => {
+  const { problem } = await check([`[${['invoke write 6', 'ok write 7'].map(event).join(' ')}]`]);
+  expect(problem).toContain('in line 1 (operation 1) contradicts its invocation (operation 0)');
+});

@@ -56,7 +56,7 @@ test('a missing file is named', () => {
   expect(() => readTidbToml(wrong)).toThrow(`--tidb-config: no file ${wrong}`);
 });
 
-test('names and the action are read in any letter case, as TiDB does, and a path keeps its own', () => {
+test('names and the action are read in any letter case, and a path keeps its own', () => {
   const text = `OOM-Action = "LOG"
 tmp-storage-path = "/Data"
 [Performance]

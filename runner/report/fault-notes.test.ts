@@ -50,7 +50,7 @@ test.each([
   });
 });
 
-test('a diagram of whole operations shows the faults during them, and restarts between them', () => {
+test('a diagram of operations shows the faults during them, and restarts between them', () => {
   const operations = [10, 60].map((second): SequenceEvent => {
     const atUs = second * SECOND_US;
     return { kind: 'operation', lane: 'client 0', to: 'database', atUs, text: 'read' };

@@ -101,7 +101,7 @@ function hasTouched(
   }
 }
 
-/** A history does not say which nodes served an operation, so only time and kind rule a fault out. */
+/** A history does not name the nodes of an operation, so only time and kind rule a fault out. */
 function mayHaveTouched(
   { fault, atUs, untilUs }: FaultRecord,
   events: readonly SequenceEvent[],

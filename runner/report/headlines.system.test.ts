@@ -66,7 +66,7 @@ function namesToDraw({ headline, retraced }: RunReport): string[] {
   return retraced?.steps[0]?.who.match(/^connection \d+/g) ?? [];
 }
 
-/** The statements that a headline names, by their verb or as its evidence, but its diagram lacks. */
+/** The statements that a headline names, by verb or as its evidence, but its diagram lacks. */
 function statementsNotDrawn({ headline, sequence }: RunReport): string[] {
   const plain = (sql: string): string => sql.replace(/\s+/g, ' ').trim();
   const drawn = (sequence?.events ?? [])
