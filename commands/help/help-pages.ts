@@ -139,7 +139,7 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     ],
   },
   init: {
-    summary: 'write a configuration and a nightly workflow',
+    summary: 'write a configuration and workflows for CI',
     common: ['target'],
     examples: ['init', 'init --target local'],
   },

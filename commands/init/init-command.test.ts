@@ -19,6 +19,7 @@ import { AUDITED_SEED_LIMITS } from '../../runner/settings/servers-target.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { wholeProgram } from '../../testing/commands/whole-program.ts';
+import { imitateTidb } from '../../testing/commands/workflow-steps.ts';
 import { readArguments } from '../flags/arguments.ts';
 import { ISSUE_RUN } from '../reproduce/issue-32624.ts';
 import { resolveSoak } from '../soak/resolve-soak.ts';
@@ -140,6 +141,49 @@ describe('wavetank init', () => {
   });
 });
 
+describe('wavetank init in a checkout of TiDB', () => {
+  const PULL_REQUEST = '.github/workflows/wavetank-pull-request.yml';
+  const againstBase = { target: 'local', base: 'bin/base/tidb-server' };
+  beforeEach(() => imitateTidb(project));
+
+  test('builds the checkout, and compares it with a base', async () => {
+    const { stdout } = await wavetankIn(project, 'init');
+    expect(stdout).toContain("to do: copy Wavetank's tarball into .github/");
+    expect(stdout).not.toContain('package.json');
+    expect((await readConfig(at('harness.config.yaml'))).settings.expectedFindings).toBeUndefined();
+    expect(commandsOf(at(PULL_REQUEST))).toMatchObject([['run', 'memory', againstBase]]);
+    expect(commandsOf(at(WORKFLOW))).toMatchObject([['soak', undefined, againstBase]]);
+    for (const file of [PULL_REQUEST, WORKFLOW]) {
+      expect(scriptsOf(at(file))).toContain('make server');
+      expect(scriptsOf(at(file)).join('\n')).not.toMatch(/npm ci|\$\{\{/);
+    }
+  });
+
+  test('gives a fork no secret, no token that writes, and no cache to fill', async () => {
+    await wavetankIn(project, 'init');
+    const text = readFileSync(at(PULL_REQUEST), 'utf8');
+    const { on, permissions, jobs } = parse(text);
+    expect([Object.keys(on), permissions]).toEqual([['pull_request'], { contents: 'read' }]);
+    expect(jobs.search.permissions).toBeUndefined();
+    expect(jobs.search.steps[0].with['persist-credentials']).toBe(false);
+    expect(text).not.toMatch(/secrets\.|github\.token|cache\/save/);
+  });
+
+  test('writes the simulated soak if --target asks for it', async () => {
+    expect((await wavetankIn(project, 'init', '--target=sim')).stdout).toContain(
+      'not a TiDB build',
+    );
+    expect(readdirSync(at('.github/workflows'))).toEqual(['wavetank-nightly.yml']);
+  });
+
+  test('does not take a program that depends on TiDB for it', async () => {
+    const goMod =
+      'module github.com/pingcap/tidb-tools\n\nrequire github.com/pingcap/tidb v1.1.0\n';
+    writeFileSync(at('go.mod'), goMod);
+    expect((await wavetankIn(project, 'init')).stdout).toContain('not a TiDB build');
+  });
+});
+
 interface Job {
   readonly 'timeout-minutes'?: number | string;
   readonly steps: readonly {
@@ -161,6 +205,7 @@ const VARIABLES: Readonly<Record<string, string>> = {
   SHORT_FOR: '1h',
   LEDGER_FOR: '3h',
   CASE_FOR: '10m',
+  SOAK_FOR: '1h',
   MAX_UNKNOWN: '0.1%',
 };
 

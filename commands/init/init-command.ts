@@ -15,7 +15,8 @@ import { StoreError } from '../../runner/store/store-error.ts';
 import { pasteable } from '../flags/pasteable.ts';
 import { print } from '../shared/output.ts';
 import { findOwnCases } from './own-cases.ts';
-import { type ProjectKind, projectWith } from './project-kinds.ts';
+import { type ProjectKind, projectWith, tidbKind } from './project-kinds.ts';
+import { findTidbCheckout } from './tidb-checkout.ts';
 import { workflowYaml } from './workflows/workflow.ts';
 
 /** `wavetank init`: adds a configuration and the workflows that fit the current folder. */
@@ -55,6 +56,9 @@ async function kindOfProject(flags: Texts<'target'>): Promise<ProjectKind> {
       'init writes no workflow for existing servers: use --target=sim or --target=local',
     );
   }
+  const checkout = findTidbCheckout();
+  // A configuration may name the simulation only because that is the default.
+  if (checkout && (flags.target === undefined || !target.isSimulated)) return tidbKind(checkout);
   const cases = findOwnCases(/\.[cm]?[jt]s$/.test(named) ? named : undefined);
   const kind = projectWith(cases, !target.isSimulated);
   const { expectedFindings = [] } = settings;

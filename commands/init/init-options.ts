@@ -7,6 +7,6 @@ export function withInitOptions(command: Command): Command {
     )
     .option(
       '--target <where>',
-      'sim, or local for a workflow that installs and tests real servers (default: sim)',
+      'sim, or local for real servers (default: local in a checkout of TiDB, otherwise sim)',
     );
 }

@@ -2,9 +2,11 @@
 import { formatCommand } from '../../base/format-command.ts';
 import { localConfig } from './local-config.ts';
 import type { OwnCase } from './own-cases.ts';
-import { stepsBeforeCi } from './project-setup.ts';
+import { stepsBeforeCi, stepsForStore } from './project-setup.ts';
+import type { TidbCheckout } from './tidb-checkout.ts';
 import { type NightlyPlan, nightlyWorkflow } from './workflows/nightly.ts';
 import { ownNight, releaseNight, SIMULATED_NIGHT, TIDB_RELEASE } from './workflows/nights.ts';
+import { buildNight, pullRequestWorkflow, SEARCH_MINUTES } from './workflows/tidb-build.ts';
 import type { Workflow } from './workflows/workflow.ts';
 
 export interface ProjectKind {
@@ -54,5 +56,37 @@ export function projectWith(cases: readonly OwnCase[], isLocal: boolean): Projec
       : "The night tests Wavetank's model and your configuration, not a TiDB build.",
     toDo,
     trial: formatCommand('soak', files.slice(0, 1), { for: '1m' }),
+  };
+}
+
+/** A base makes a list of known defects unnecessary, and an entry could hide a reverted fix. */
+const TIDB_CONFIG = `# Settings of Wavetank; see: wavetank run --help-all
+target: local  # the tidb-server on the PATH, with TiUP's PD and TiKV
+out: store     # the results folder
+`;
+
+export function tidbKind({ tarball, hasTarball, version }: TidbCheckout): ProjectKind {
+  return {
+    config: { from: () => TIDB_CONFIG, content: 'real servers, and no list of known defects' },
+    workflows: [
+      {
+        name: 'wavetank-pull-request.yml',
+        workflow: pullRequestWorkflow(tarball),
+        content: `a memory search of ${SEARCH_MINUTES} minutes against the merge base`,
+      },
+      nightly(
+        buildNight(tarball, version),
+        `a soak of an hour with TiUP's PD and TiKV ${version}, against the last commit that passed`,
+      ),
+    ],
+    tests: 'Both test the tidb-server that "make server" builds from this repository.',
+    toDo: [
+      hasTarball
+        ? "commit Wavetank's tarball: CI installs it from there"
+        : "copy Wavetank's tarball into .github/ and commit it: CI installs it from there",
+      // Without the slash, TiDB's own pkg/store/ would be ignored too.
+      ...stepsForStore('/store/'),
+    ],
+    trial: `make server && PATH="$PWD/bin:$PATH" ${formatCommand('run', ['memory'], { target: 'local', for: '1m' })}`,
   };
 }

@@ -6,13 +6,17 @@ const INSTALL = 'npm install --save-dev ./wavetank-*.tgz';
 
 /** Steps that the project in the current folder needs before the workflow can run. */
 export function stepsBeforeCi(): string[] {
-  const ignored = /^\/?store\/?\s*$/m.test(textOf('.gitignore'));
   const isBelowRoot = !existsSync('.git') && ['../.git', '../../.git'].some(existsSync);
   return [
     installationStep(),
     isBelowRoot && 'move .github to the root of the repository: GitHub looks nowhere else',
-    !ignored && 'add store/ to .gitignore: runs are saved there',
+    ...stepsForStore(),
   ].filter((step) => typeof step === 'string');
+}
+
+export function stepsForStore(pattern = 'store/'): string[] {
+  const isIgnored = /^\/?store\/?\s*$/m.test(textOf('.gitignore'));
+  return isIgnored ? [] : [`add ${pattern} to .gitignore: runs are saved there`];
 }
 
 /** The workflow installs Wavetank with `npm ci`, from a checkout that has nothing beside it. */

@@ -1,11 +1,12 @@
-import { readdirSync } from 'node:fs';
+import { copyFileSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../package-root.ts';
 import { findProgram } from '../../runner/settings/find-program.ts';
-import { initialized, WORKFLOW } from '../../testing/commands/workflow-steps.ts';
+import { TestMachine } from '../../testing/commands/machine.ts';
+import { imitateTidb, initialized } from '../../testing/commands/workflow-steps.ts';
 import { systemProgram } from '../../testing/programs/system-package.ts';
 
 test('all workflows pass actionlint, with ShellCheck', async () => {
@@ -13,10 +14,18 @@ test('all workflows pass actionlint, with ShellCheck', async () => {
   const [actionlint = '', shellcheck] = ['actionlint', 'shellcheck'].map(
     (name) => findProgram(join(tools, name)) ?? systemProgram(name, name),
   );
-  const own = join(packageRoot(), '.github/workflows');
-  const files = readdirSync(own).map((name) => join(own, name));
-  for (const target of ['sim', 'local'])
-    files.push(join((await initialized(target)).folder, WORKFLOW));
+  const [tidb, withCase] = [new TestMachine(), new TestMachine()];
+  imitateTidb(tidb.folder);
+  copyFileSync(join(packageRoot(), 'examples/tickets.mjs'), join(withCase.folder, "my case's.mjs"));
+  const projects = [
+    await initialized('sim'),
+    await initialized('local'),
+    await initialized('local', tidb),
+    await initialized('sim', withCase),
+  ];
+  const files = [packageRoot(), ...projects.map(({ folder }) => folder)]
+    .map((root) => join(root, '.github/workflows'))
+    .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
   const { stdout, exitCode } = await execa(actionlint, [`-shellcheck=${shellcheck}`, ...files], {
     reject: false,
   });

@@ -56,11 +56,22 @@ export function textOfNight(night: Night): NightText {
   };
 }
 
-function leadOfNight({ verdict, results }: Night): string {
+/** `no regression against v8.5.3; 17 findings are inherited`; empty without `--base`. */
+function answerOfBase(soaks: readonly NightSoak[]): string {
+  const answers = soaks.map(({ name, report: { base } }) =>
+    base && soaks.length > 1 ? `${name}: ${base.answer}` : base?.answer,
+  );
+  return joined(answers, '; ');
+}
+
+function leadOfNight({ verdict, results, soaks }: Night): string {
   if (results === undefined) return 'no soak has a result';
   const isIncomplete = verdict !== results.verdict;
   const rest = verdict === 'valid' ? 'this night passed' : 'a soak has no verdict';
-  return joined([results.lead, isIncomplete && 'the night did not finish'], '; ') || rest;
+  return (
+    joined([results.lead, answerOfBase(soaks), isIncomplete && 'the night did not finish'], '; ') ||
+    rest
+  );
 }
 
 /** `Lost data in seed 7: the nightly Wavetank soak failed (2 new, 1 known)`. */

@@ -12,6 +12,7 @@ import { describeNovelty } from '../../reports/failures/novelty.ts';
 import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
 import { joined, shortened } from '../../reports/terminal/terminal.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { describeLabel } from '../../reports/wording/base-answer.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
 import { FAILURES_SHOWN } from './soak-text.ts';
 
@@ -79,11 +80,14 @@ function sentenceOf({ harms: [worst], cause }: FailureGroup): string {
 
 function worstBlocks(failure: FailureGroup, { earlierSoaks }: Failures): string[] {
   const novelty = describeNovelty(failure.knownSince, earlierSoaks);
+  const label = failure.violations.find((violation) => violation.label)?.label;
   const extent = `in ${counted(failure.count, 'seed')}`;
   return [
     `**${markdown(shortened(sentenceOf(failure), WORST_CHARS))}**`,
     ...causeBlocks(failure),
-    markdown(`${asSentence(joined([novelty, `found ${extent}`], '; '))}.`),
+    markdown(
+      `${asSentence(joined([novelty, `found ${extent}`, label && describeLabel(label)], '; '))}.`,
+    ),
     ...commandBlocks(failure),
   ];
 }

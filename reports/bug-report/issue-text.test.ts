@@ -5,6 +5,9 @@ import { exampleOf } from '../../checker/contract/finding-groups.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { upgradedFinding } from '../../runner/store/upgrade/finding.ts';
+import { sampleReport } from '../../testing/samples/sample-report.ts';
+import { githubNoteOfRun } from '../ci/github.ts';
+import type { RunReport } from '../model/run-report.ts';
 import { textsOf } from './finding-texts.ts';
 import { issueText } from './issue-text.ts';
 import { reproProgram } from './repro-program.ts';
@@ -51,6 +54,29 @@ test("a bug report follows TiDB's template, with rate, plan, stack and settings"
   expect(issueText(finding({ server: { tmpStorageQuotaBytes: 9 } }), ORIGIN)).toMatch(
     /### 1.*tmp-storage-quota = 9.*CREATE TABLE.*### 2.*An end.*### 3.*no end.*7 of 20 repetitions.*Sort_1.*goroutine.*### 4.*Release Version/s,
   );
+});
+
+test('the job summary of a run names each regression, with the command that repeats it', () => {
+  const rates = { build: { failed: 5, of: 5 }, base: { failed: 0, of: 20 } };
+  const label = {
+    name: 'regression',
+    fails: true,
+    repeatedBy: 'script',
+    reason: 'only here',
+    ...rates,
+  } as const;
+  const findings = [finding({}, { label }), finding({}, { name: 'old', isExpected: true })];
+  const contract = { findings, origin: ORIGIN } as unknown as NonNullable<RunReport['contract']>;
+  const headline = { sentence: 'a statement hangs', violated: 'quota.ends', rule: 'it ends' };
+  const { summary } = githubNoteOfRun({
+    ...sampleReport({ verdict: 'invalid' }),
+    headline,
+    contract,
+  });
+  expect(summary).toContain(
+    'SortExec.Close** (regression: only here)\n\n```sh\nnpx wavetank replay run/findings/hang\n',
+  );
+  expect(summary).not.toContain('findings/old');
 });
 
 test('the title is short, and the report names the trigger and the issue of a known defect', () => {

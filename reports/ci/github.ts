@@ -1,14 +1,17 @@
+import { counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
+import { repeatCommand } from '../bug-report/repro-commands.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { FailureAdvice, Headline } from '../model/run-summary.ts';
 import { rowsOfRun } from '../summary/run-rows.ts';
 import { describeAllHarms, leadOfRun, titleOfRun } from '../summary/run-title.ts';
 import { earlyEndOf } from '../summary/standing.ts';
 import { printable } from '../terminal/printable.ts';
-import { oneLine, shortened } from '../terminal/terminal.ts';
+import { joined, oneLine, shortened } from '../terminal/terminal.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { linesOfRow } from '../text/row-lines.ts';
+import { describeLabel } from '../wording/base-answer.ts';
 import { entryLines, howToAccept, WAVETANK_DEFECT } from '../wording/expected.ts';
 import { panicLine } from '../wording/panics.ts';
 import { testedByRun } from '../wording/target-name.ts';
@@ -19,6 +22,7 @@ const LINE_CHARS = 1000;
 const CODE_CHARS = 8000;
 /** GitHub allows a step 1 MiB, which several commands may share. */
 const SUMMARY_BYTES = 256 * 1024;
+const FINDINGS_NAMED = 3;
 const LEFT_OUT = 'The rest is left out, because GitHub limits the size. The report has all of it.';
 
 /** The result of a command, formatted for GitHub Actions. */
@@ -50,18 +54,47 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
     ending,
     seededDefects(summary),
   ].filter((line) => line !== '');
+  const findings = findingBlocks(report);
   const blocks = [
     ...lead,
     relation ? markdown(`${relation}: ${sentence}`) : `**${markdown(sentence)}**`,
     ...details.map(markdown),
-    'To repeat it:',
-    shellBlock(report.replayCommand),
-    folded('Details', [rows, ...evidenceBlocks(headline), ...adviceBlocks(summary)]),
+    ...(findings.length === 0 ? ['To repeat it:', shellBlock(report.replayCommand)] : findings),
+    folded('Details', [
+      rows,
+      ...evidenceBlocks(headline),
+      ...adviceBlocks(summary),
+      ...(findings.length === 0
+        ? []
+        : ['To repeat the whole run:', shellBlock(report.replayCommand)]),
+    ]),
   ];
   return {
     summary: jobSummary(verdict, title, blocks),
     annotations: annotation(verdict, title, harms.at(-1)?.sentence ?? sentence),
   };
+}
+
+/** The findings on real servers that fail a run, each with the command that repeats it alone. */
+function findingBlocks({ contract }: Pick<RunReport, 'contract'>): string[] {
+  if (contract === undefined || contract.origin.isSimulated) return [];
+  const failing = contract.findings.filter(({ isExpected }) => !isExpected);
+  const blocks = failing.map((finding) => {
+    const label = finding.label && describeLabel(finding.label);
+    const name = joined(
+      [`**${markdown(finding.signature)}**`, label && `(${markdown(label)})`],
+      ' ',
+    );
+    return `${name}\n\n${shellBlock(repeatCommand(finding, contract.origin))}`;
+  });
+  const others = blocks.slice(FINDINGS_NAMED);
+  return blocks.length === 0
+    ? []
+    : [
+        'To repeat a finding, run its command beside the results folder:',
+        ...blocks.slice(0, FINDINGS_NAMED),
+        folded(counted(others.length, 'more finding'), others),
+      ];
 }
 
 /**
@@ -106,9 +139,10 @@ export function markdown(text: string): string {
     .replace(/\s+/g, ' ');
 }
 
+/** The details of a row name internal rules, so only the report has them. */
 export function rowsBlock(rows: readonly ResultRow[]): string {
   return rows
-    .map((row) => `- **${row.name}:** ${linesOfRow(row).map(markdown).join('<br>')}`)
+    .map((row) => `- **${row.name}:** ${linesOfRow(row, false).map(markdown).join('<br>')}`)
     .join('\n');
 }
 

@@ -1,6 +1,6 @@
 /** Writes the nightly workflow with `wavetank init`, and runs its steps one at a time. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { parse } from 'yaml';
@@ -9,6 +9,12 @@ import { TestMachine } from './machine.ts';
 import { PROGRAM } from './program.ts';
 
 export const WORKFLOW = '.github/workflows/wavetank-nightly.yml';
+
+/** Adds the files by which `init` recognises a checkout of TiDB. */
+export function imitateTidb(folder: string): void {
+  writeFileSync(join(folder, 'go.mod'), 'module github.com/pingcap/tidb\r\n\r\ngo 1.23\r\n');
+  writeFileSync(join(folder, 'Makefile'), 'server:\n');
+}
 
 export async function initialized(
   target: string,

@@ -1,7 +1,7 @@
 /** The steps that prepare a job. */
 import { expression, type WorkflowStep } from './workflow.ts';
 
-export const CHECKOUT = 'actions/checkout@v6';
+const CHECKOUT = 'actions/checkout@v6';
 export const RESTORE_CACHE = 'actions/cache/restore@v5';
 export const SAVE_CACHE = 'actions/cache/save@v5';
 export const UPLOAD = 'actions/upload-artifact@v7';
@@ -11,7 +11,7 @@ const NODE_VERSION = 24;
 /** From v1.2 on, its module cannot be built without the rest of its repository. */
 const WATCHMAKER_VERSION = 'v1.0.3';
 
-const PLATFORM = `${expression('runner.os')}-${expression('runner.arch')}`;
+export const PLATFORM = `${expression('runner.os')}-${expression('runner.arch')}`;
 
 /** How a job gets its code and Wavetank. */
 export interface Installation {
