@@ -5,6 +5,7 @@ import { renderReproductionHtml } from '../../reports/html/reproduction-html.ts'
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { drawnVerifications } from '../../reports/drawing/verifications.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
@@ -52,5 +53,6 @@ function pictureOf(folder: string, summary: RunSummary | undefined): Reproductio
     faults: run.faults.map(({ atUs, untilUs, tookEffect }) => ({ atUs, untilUs, tookEffect })),
     ...(firstViolation === undefined ? {} : { firstViolation: { atUs: firstViolation.atUs } }),
     ...(memory === undefined ? {} : { memory }),
+    verifications: drawnVerifications(run),
   };
 }

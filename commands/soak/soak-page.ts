@@ -71,6 +71,7 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     startedAt,
     extent: extentOf(report),
     rows: rowsOfSoak(report),
+    counters: report.counters,
     downtime: report.coverage?.downtime,
     failures: report.failures.map((group) => withExistingFiles(report, group)),
     earlierSoaks: report.earlierSoaks ?? 0,

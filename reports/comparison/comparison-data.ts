@@ -1,7 +1,7 @@
 import { busiest, type PageSeries, toPageData } from '../drawing/page-data.ts';
 import type { ResultComparison } from '../model/comparison.ts';
 import type { MemoryReport } from '../model/memory-report.ts';
-import type { VerificationUsage } from '../model/real-cluster.ts';
+import { type DrawnVerification, drawnVerifications } from '../drawing/verifications.ts';
 import type { RunReport } from '../model/run-report.ts';
 
 export interface ComparisonPageData {
@@ -18,12 +18,12 @@ export interface ChartedRun extends Pick<RunReport, 'nodes' | 'phases' | 'faults
   /** Its most frequent operation; absent if none completed. */
   readonly operations?: PageSeries;
   readonly memory?: MemoryReport;
-  readonly verifications: readonly VerificationUsage[];
+  readonly verifications: readonly DrawnVerification[];
 }
 
 export function chartedRun(run: RunReport): ChartedRun {
   const { report, operations } = toPageData(run);
-  const { nodes, phases, faults, outages, firstViolation, realCluster } = report;
+  const { nodes, phases, faults, outages, firstViolation } = report;
   const series = operations[busiest(operations, phases)];
   const { worst: _, ...memory } = report.memory ?? {};
   return {
@@ -34,6 +34,6 @@ export function chartedRun(run: RunReport): ChartedRun {
     ...(firstViolation && { firstViolation: { atUs: firstViolation.atUs } }),
     ...(series && { operations: series }),
     ...(report.memory && { memory: memory as MemoryReport }),
-    verifications: realCluster?.verifications ?? report.verificationUsage ?? [],
+    verifications: drawnVerifications(report),
   };
 }

@@ -12,6 +12,7 @@ import { operationWords } from '../wording/operation-words.ts';
 import { withSides, withSidesInDiagram } from './bridges.ts';
 import { rowsToKeep, type TimeWindow } from './downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './ledger-progress.ts';
+import type { DrawnVerification } from './verifications.ts';
 
 /**
  * The data embedded in the HTML file: the run report, reduced so that a browser opens it quickly.
@@ -74,6 +75,7 @@ export interface ReproductionPicture extends Backdrop {
   /** End of the run, virtual µs. */
   readonly untilUs: number;
   readonly memory?: MemoryReport;
+  readonly verifications?: readonly DrawnVerification[];
   /** Link to the run's own report, relative to the page. */
   readonly link: string;
 }

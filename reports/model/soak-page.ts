@@ -2,6 +2,7 @@ import type { VerdictKind } from '../../checker/checker.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { FailureGroup } from './failure-group.ts';
+import type { ResultCounters } from './result-counters.ts';
 import type { Running } from './run-report.ts';
 
 /** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
@@ -22,6 +23,7 @@ export interface SoakPageData {
   /** How much ran, in a sentence. */
   readonly extent: string;
   readonly rows: readonly ResultRow[];
+  readonly counters?: ResultCounters | undefined;
   /** A failure has `smallest` only if the files of that run exist. */
   readonly failures: readonly FailureGroup[];
   /** Number of soaks with which those were compared. */

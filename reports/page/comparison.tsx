@@ -1,72 +1,94 @@
-/** The page of two results: their set-up, their failures, their figures, and the charts of runs. */
+/** The page of two results. It opens with what differs: failures, set-up, figures and memory. */
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 import type { ComparisonPageData } from '../comparison/comparison-data.ts';
-import { describeComparison, describeFailureHarms } from '../comparison/comparison-words.ts';
+import { describeComparison, describeFailureHarms, describeOthers, hasChanged } from '../comparison/comparison-words.ts';
 import type { ComparedFailure, ResultComparison, SetupDifference } from '../model/comparison.ts';
 import { asSentence, short } from '../wording/wording.ts';
-import { ComparedCharts } from './comparison/compared-charts.tsx';
-import { ComparedFigures } from './comparison/compared-figures.tsx';
+import { ComparedCharts, ComparedMemory, viewOf } from './comparison/compared-charts.tsx';
+import { ChangedFigures, OtherFigures } from './comparison/compared-figures.tsx';
 import { Badge } from './parts/badge.tsx';
+import { Card } from './parts/card.tsx';
 import { mount } from './parts/mount.tsx';
-import { Section } from './parts/section.tsx';
-import type { SectionLink } from './parts/sections.ts';
+import { Shell } from './parts/shell.tsx';
 import { type Columns, Table } from './parts/table.tsx';
-import { TopBar } from './parts/top-bar.tsx';
 
 function Page({ comparison, links, runs }: ComparisonPageData): JSX.Element {
-  const { a, b, setup, failures } = comparison;
-  const sections: SectionLink[] = [
-    ['setup', 'Set-up'],
-    ['failures', 'Failures'],
-    ['figures', 'Figures'],
-    ...(runs ? [['charts', 'Charts'] as const] : []),
-  ];
+  const { kind, a, b, setup, failures, figures } = comparison;
+  const view = useMemo(() => viewOf(runs ?? []), [runs]);
+  const others = figures.filter((figure) => !hasChanged(figure));
   const sides = [a, b].map(({ title, verdict, folder }, at) => (
     <li>
       <b>{at === 0 ? 'A' : 'B'}</b> <Badge verdict={verdict} />{' '}
-      {links[at] ? <a href={links[at]}>{title}</a> : title} <span class="soft">{folder}</span>
+      {links[at] ? <a href={links[at]}>{title}</a> : title} {folder}
     </li>
   ));
+  const differences = () => [
+    <div class="sides">
+      <Card id="failures" title="Failures">
+        {failures.length === 0 && <p>Neither has one.</p>}
+        {failures.map((failure) => failureOf(failure, comparison))}
+      </Card>
+      <Card id="setup" title="What differs in the set-up">
+        {setup.length === 0 ? <p>Nothing.</p> : <Table columns={SETUP_COLUMNS} rows={setup} />}
+      </Card>
+    </div>,
+    <ChangedFigures {...comparison} />,
+    runs && <ComparedMemory runs={runs} view={view} />,
+    others.length > 0 && (
+      <p id="other-figures" class="footnote">
+        <a href="#figures">{asSentence(describeOthers(others))}</a>
+      </p>
+    ),
+  ];
   return (
-    <>
-      <TopBar title="comparison" sections={sections} />
-      <main class="comparison">
-        <h1 id="cause">From A to B: {describeComparison(comparison)}</h1>
-        <ul id="sides">{sides}</ul>
-        <div class="sides">
-          <Section id="setup" title="What differs in the set-up">
-            {setup.length === 0 ? <p>Nothing.</p> : <Table columns={SETUP_COLUMNS} rows={setup} />}
-          </Section>
-          <Section id="failures" title="Failures">
-            {failures.length === 0 && <p>Neither has one.</p>}
-            {failures.map((failure) => failureOf(failure, comparison))}
-          </Section>
-        </div>
-        <ComparedFigures {...comparison} />
-        {runs && <ComparedCharts runs={runs} comparison={comparison} />}
-      </main>
-    </>
+    <Shell
+      trail={[`comparison of two ${kind}s`]}
+      headline={`From A to B: ${describeComparison(comparison)}`}
+      context={<ul id="sides">{sides}</ul>}
+      tabs={[
+        { id: 'summary', label: 'Differences', draw: differences },
+        { id: 'figures', label: 'Other figures', draw: () => <OtherFigures {...comparison} /> },
+        runs !== undefined && {
+          id: 'charts',
+          label: 'Charts',
+          draw: () => <ComparedCharts runs={runs} view={view} />,
+        },
+      ]}
+    />
   );
+}
+
+/** A commit is recognised by its first digits. */
+function settingOf(name: string, value: string): JSX.Element {
+  const isHash = name === 'commit' && /^[\da-f]{40}$/.test(value);
+  return <span title={value}>{(isHash ? value.slice(0, 8) : value) || '–'}</span>;
 }
 
 const SETUP_COLUMNS: Columns<SetupDifference> = [
   ['', 'tight soft', ({ name }) => name],
-  ['A', '', ({ a }) => a || '–'],
-  ['B', '', ({ b }) => b || '–'],
+  ['A', '', ({ name, a }) => settingOf(name, a)],
+  ['B', '', ({ name, b }) => settingOf(name, b)],
 ];
 
 const LOOKS: Readonly<Record<ComparedFailure['change'], string>> = {
   appeared: 'invalid',
   disappeared: 'valid',
-  remains: 'unknown',
+  remains: 'invalid',
+};
+
+const CHANGES: Readonly<Record<ComparedFailure['change'], string>> = {
+  appeared: 'Only in B',
+  disappeared: 'Only in A',
+  remains: 'In both',
 };
 
 function failureOf(failure: ComparedFailure, { kind }: ResultComparison): JSX.Element {
   const { change, check, cause } = failure;
   return (
-    <p class="failure">
+    <p class="compared-failure">
       <b class={LOOKS[change]}>
-        {change}: {describeFailureHarms(failure, kind)}.
+        {CHANGES[change]}: {describeFailureHarms(failure, kind)}.
       </b>{' '}
       {asSentence(short(cause))} <span class="soft">({check})</span>
     </p>

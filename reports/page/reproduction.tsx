@@ -9,22 +9,16 @@ import type { ReproductionPageData, ReproductionPicture } from '../drawing/page-
 import type { ColumnResult } from '../model/reproduction.ts';
 import { costOf, ISSUE_SUMMARY, outcomeOf } from '../wording/reproduction-outcome.ts';
 import { SIMULATED_TIDB } from '../wording/target-wording.ts';
+import { highestOf } from './charts/chart-spec.ts';
 import { MemoryCloseUp } from './memory/memory-close-up.tsx';
-import { Banner } from './parts/banner.tsx';
+import { Card } from './parts/card.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
 import { Section } from './parts/section.tsx';
-import { TopBar } from './parts/top-bar.tsx';
+import { Shell } from './parts/shell.tsx';
 import { LogComparison } from './reproduction/log-comparison.tsx';
-import { VersionResult } from './reproduction/version-result.tsx';
+import { chartOf, VersionResult } from './reproduction/version-result.tsx';
 import { View } from './time/view.ts';
-
-const SECTIONS = [
-  ['summary', 'Summary'],
-  ['log', 'Log'],
-  ['statement', 'Statement'],
-  ['reproduce', 'Reproduce'],
-] as const;
 
 function Page({ report, pictures }: ReproductionPageData): JSX.Element {
   const toUs = Math.max(1, ...pictures.map((picture) => picture?.untilUs ?? 0));
@@ -32,8 +26,8 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
   const { verdict, words, cause } = outcomeOf(report);
   // The peak of all runs sets the shared scale.
   const reach = pictures
-    .flatMap((picture) => picture?.memory?.levels ?? [])
-    .reduce((most, { consumed }) => Math.max(most, consumed), 0);
+    .flatMap((picture) => (picture && chartOf(picture)) ?? [])
+    .reduce((most, spec) => Math.max(most, highestOf(spec)), 0);
   const sides = (
     of: (column: ColumnResult, picture?: ReproductionPicture) => ComponentChildren,
   ) => (
@@ -41,42 +35,47 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       {report.columns.map((column, i) => of(column, pictures[i] ?? undefined))}
     </div>
   );
-  const context = `TiDB issue ${report.issue} on ${SIMULATED_TIDB} · seed ${report.seed}`;
+  const [affected] = report.columns;
+  const summary = () => [
+    <div class="notes">
+      <p id="issue">{ISSUE_SUMMARY}</p>
+      {report.quick && <p id="quick">This is the quick scenario. {report.quick.join(' ')}</p>}
+    </div>,
+    sides((column, picture) => (
+      <VersionResult column={column} picture={picture} view={view} reach={reach} />
+    )),
+    affected && (
+      <Card title={`Run the ledger on ${affected.title} again`}>
+        <CopyableCommand command={affected.command} purpose="the next command" />
+      </Card>
+    ),
+  ];
+  const statements = () =>
+    sides(({ title }, picture) => (
+      <Section title={title}>
+        {picture?.memory?.worst && <MemoryCloseUp worst={picture.memory.worst} view={view} />}
+      </Section>
+    ));
+  const commands = () =>
+    report.columns.map(({ title, summary: result, command }) => (
+      <Card title={title} hint={result && costOf(result)}>
+        <CopyableCommand command={command} purpose={title} />
+      </Card>
+    ));
   return (
-    <>
-      <TopBar title="reproduction" sections={SECTIONS} />
-      <main>
-        <section id="summary">
-          <Banner verdict={verdict} label={words} context={context} headline={cause}>
-            <p id="issue">{ISSUE_SUMMARY}</p>
-          </Banner>
-          {sides((column, picture) => (
-            <VersionResult column={column} picture={picture} view={view} reach={reach} />
-          ))}
-          {report.quick && (
-            <p id="quick" class="footnote">
-              This is the quick scenario. {report.quick.join(' ')}
-            </p>
-          )}
-        </section>
-        <LogComparison {...report} />
-        <Section id="statement" title="The worst statement of each run">
-          {sides(({ title }, picture) => (
-            <div>
-              <h3>{title}</h3>
-              {picture?.memory?.worst && <MemoryCloseUp worst={picture.memory.worst} view={view} />}
-            </div>
-          ))}
-        </Section>
-        <Section id="reproduce" title="Reproduce">
-          {report.columns.map(({ title, summary, command }) => [
-            <h3>{title}</h3>,
-            summary && <p class="soft">{costOf(summary)}</p>,
-            <CopyableCommand command={command} purpose={title} />,
-          ])}
-        </Section>
-      </main>
-    </>
+    <Shell
+      trail={['reproduction', `TiDB issue ${report.issue}`]}
+      verdict={verdict}
+      label={words}
+      headline={cause}
+      context={`The ledger on ${SIMULATED_TIDB} · seed ${report.seed}`}
+      tabs={[
+        { id: 'summary', label: 'Summary', draw: summary },
+        { id: 'log', label: 'Log', draw: () => <LogComparison {...report} /> },
+        { id: 'statement', label: 'Statement', draw: statements },
+        { id: 'reproduce', label: 'Reproduce', draw: commands },
+      ]}
+    />
   );
 }
 

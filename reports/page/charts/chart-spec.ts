@@ -40,6 +40,8 @@ export interface ChartSpec {
   readonly reach?: number;
   /** Maximum top of the scale, which clips irrelevant peaks. */
   readonly limit?: number;
+  /** Draws faults as bands behind the marks. Lines are easier to read below a strip. */
+  readonly hasFaultBands?: boolean;
   /** In pixels. */
   readonly height?: number;
 }
@@ -54,7 +56,7 @@ export const FORMATTERS: Readonly<Record<ChartSpec['kind'], (value: number) => s
 /** Default height of a chart in pixels. */
 export const CHART_HEIGHT = 150;
 
-const COLOURS = ['--blue', '--vermilion', '--green', '--purple', '--soft'];
+const COLOURS = ['--blue', '--brown', '--pink', '--soft'];
 
 /** Tells apart lines whose colours have no meaning. */
 export function inColours(lines: readonly Omit<ChartLine, 'colour'>[]): ChartLine[] {
@@ -63,4 +65,16 @@ export function inColours(lines: readonly Omit<ChartLine, 'colour'>[]): ChartLin
     colour: COLOURS[i % COLOURS.length] as string,
     dashed: i >= COLOURS.length,
   }));
+}
+
+/** The highest value that a chart shows. */
+export function highestOf({ lines, marks = [], limit = Infinity }: ChartSpec): number {
+  const values = [
+    ...lines.flatMap((line) => line.values),
+    ...marks.flatMap(({ points }) => points.map(({ value }) => value)),
+  ];
+  return Math.min(
+    limit,
+    values.reduce<number>((most, value) => Math.max(most, value ?? 0), 0),
+  );
 }

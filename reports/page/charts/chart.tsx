@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { TimeWindow } from '../../drawing/downsample.ts';
 import type { Backdrop } from '../../drawing/page-data.ts';
@@ -36,7 +36,7 @@ export function Chart(props: ChartProps): JSX.Element {
 function Plot({ spec, report, view, width }: ChartProps & { width: number }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const isDark = useObserved(IS_DARK);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (box.current === null) return undefined;
     const data = [spec.atUs, ...spec.lines.map((line) => line.values)] as uPlot.AlignedData;
     const plot = new uPlot(plotOptions(spec, report, width), data, box.current);

@@ -57,10 +57,10 @@ export function throughputChart(series: PageSeries, phases: readonly Phase[]): C
     atUs,
     stepped: !isThinned(series),
     lines: [
-      { name: 'ok', colour: '--blue', values: series.ok, filled: true },
-      { name: 'fail', colour: '--vermilion', values: series.fail },
-      { name: 'info', colour: '--purple', values: series.info },
-    ].filter(({ name, values }) => name === 'ok' || values.some((rate) => rate > 0)),
+      { name: 'succeeded', colour: '--blue', values: series.ok, filled: true },
+      { name: 'failed', colour: '--brown', values: series.fail },
+      { name: 'outcome unknown', colour: '--pink', values: series.info },
+    ].filter(({ values }) => values === series.ok || values.some((rate) => rate > 0)),
   };
 }
 
@@ -72,8 +72,8 @@ export function latencyChart(series: PageSeries): ChartSpec {
     stepped: false,
     lines: [
       { name: 'median', colour: '--blue', values: series.p50Us },
-      { name: 'p99', colour: '--green', values: series.p99Us },
-      { name: 'max', colour: '--purple', values: series.maxUs },
+      { name: 'p99', colour: '--brown', values: series.p99Us },
+      { name: 'max', colour: '--pink', values: series.maxUs },
     ],
   };
 }

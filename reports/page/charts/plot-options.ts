@@ -32,8 +32,8 @@ export function plotOptions(spec: ChartSpec, report: Backdrop, width: number): u
     legend: { show: false },
     cursor: { show: false },
     hooks: {
+      drawClear: [(u) => drawFaults(u, report, spec.hasFaultBands === true)],
       draw: [
-        (u) => drawFaults(u, report),
         (u) => drawMarks(u, spec.marks ?? []),
         (u) => drawViolation(u, report),
       ],
@@ -110,17 +110,21 @@ function decade(us: number): string {
 }
 
 /** Height of the strip that marks active faults, in pixels. */
-const STRIP = 4;
+const STRIP = 3;
 
-/** Marks active faults with a strip along the top; full-height bands would hide the lines. */
-function drawFaults(u: uPlot, report: Backdrop): void {
-  const { left, top, width } = u.bbox;
+/** Marks active faults with a strip along the top, and optionally with a band below it. */
+function drawFaults(u: uPlot, report: Backdrop, hasBands: boolean): void {
+  const { left, top, width, height } = u.bbox;
+  const [strip, band] = [colour('--fault'), colour('--fault-fill')];
   u.ctx.save();
-  u.ctx.fillStyle = colour('--fault');
   for (const { fromUs, untilUs } of faultStrip(report.faults)) {
     const from = Math.max(left, u.valToPos(fromUs, 'x', true));
     const to = Math.min(left + width, u.valToPos(untilUs, 'x', true));
-    if (to > from) u.ctx.fillRect(from, top, to - from, STRIP * devicePixelRatio);
+    if (to <= from) continue;
+    u.ctx.fillStyle = band;
+    if (hasBands) u.ctx.fillRect(from, top, to - from, height);
+    u.ctx.fillStyle = strip;
+    u.ctx.fillRect(from, top, to - from, STRIP * devicePixelRatio);
   }
   u.ctx.restore();
 }
@@ -139,7 +143,7 @@ function drawMarks(u: uPlot, marks: readonly ChartMarks[]): void {
   u.ctx.textBaseline = 'middle';
   for (const kind of marks) {
     const points = kind.points.filter(isVisible);
-    const size = points.length > CROWDED ? 7 : 11;
+    const size = points.length > CROWDED ? 8 : 12;
     u.ctx.font = `bold ${size * devicePixelRatio}px system-ui, sans-serif`;
     u.ctx.fillStyle = colour(kind.colour);
     for (const { atUs, value } of points) {

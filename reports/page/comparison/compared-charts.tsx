@@ -2,9 +2,8 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ChartedRun } from '../../comparison/comparison-data.ts';
 import { toLanes } from '../../drawing/timeline-lanes.ts';
-import type { ResultComparison } from '../../model/comparison.ts';
 import { Chart } from '../charts/chart.tsx';
-import type { ChartSpec } from '../charts/chart-spec.ts';
+import { type ChartSpec, highestOf } from '../charts/chart-spec.ts';
 import { latencyChart, throughputChart } from '../charts/operation-charts.tsx';
 import { Timeline } from '../charts/timeline.tsx';
 import { endingsChart, verificationChart } from '../memory/memory-charts.ts';
@@ -14,29 +13,46 @@ import { ZoomButtons } from '../time/zoom-buttons.tsx';
 
 interface ComparedChartsProps {
   readonly runs: readonly ChartedRun[];
-  readonly comparison: ResultComparison;
+  readonly view: View;
 }
 
 const SIDES = ['A', 'B'] as const;
 
+function memoryChart(run: ChartedRun): ChartSpec | undefined {
+  const { memory, verifications } = run;
+  return memory ? endingsChart(memory, verifications, endOf(run)) : verificationChart(verifications);
+}
+
 const CHARTS: readonly ((run: ChartedRun) => ChartSpec | undefined)[] = [
-  (run) =>
-    run.memory
-      ? endingsChart(run.memory, run.verifications, endOf(run))
-      : verificationChart(run.verifications),
   ({ operations, phases }) => operations && throughputChart(operations, phases),
   ({ operations }) => operations && latencyChart(operations),
 ];
 
-/** Each chart of A above that of B, on one time axis and one scale. */
-export function ComparedCharts({ runs, comparison }: ComparedChartsProps): JSX.Element {
-  const view = useMemo(
-    () => new View({ fromUs: 0, toUs: Math.max(1, ...runs.map(endOf)) }),
+/** One time axis and one cursor for all charts of both runs. */
+export function viewOf(runs: readonly ChartedRun[]): View {
+  return new View({ fromUs: 0, toUs: Math.max(1, ...runs.map(endOf)) });
+}
+
+const MEMORY_HEIGHT = 190;
+
+/** The memory of A beside that of B, on one scale. */
+export function ComparedMemory({ runs, view }: ComparedChartsProps): JSX.Element | null {
+  const specs = useMemo(
+    () => onOneScale(runs.map(memoryChart)).map((spec) => spec && { ...spec, height: MEMORY_HEIGHT }),
     [runs],
   );
+  if (!specs.some(Boolean)) return null;
+  return (
+    <div class="card sides">
+      {runs.map((run, at) => specs[at] && <Chart spec={specs[at]} report={run} view={view} />)}
+    </div>
+  );
+}
+
+/** Each chart of A above that of B, on one time axis and one scale. */
+export function ComparedCharts({ runs, view }: ComparedChartsProps): JSX.Element {
   const pairs = useMemo(() => CHARTS.map((chartOf) => onOneScale(runs.map(chartOf))), [runs]);
   const lanes = useMemo(() => runs.map((run) => toLanes({ ...run, operations: [] })), [runs]);
-  const titles = [comparison.a.title, comparison.b.title];
   const chartsOf = (specs: readonly (ChartSpec | undefined)[]) =>
     runs.map((run, at) => specs[at] && <Chart spec={specs[at]} report={run} view={view} />);
   return (
@@ -48,9 +64,7 @@ export function ComparedCharts({ runs, comparison }: ComparedChartsProps): JSX.E
         ))}
       <div class="card">
         {lanes.map((own, at) => [
-          <h3>
-            {SIDES[at]}: the faults of {titles[at]}
-          </h3>,
+<h3>The faults of {SIDES[at]}</h3>,
           <Timeline
             view={view}
             lanes={own}
@@ -72,13 +86,3 @@ function onOneScale(specs: readonly (ChartSpec | undefined)[]): (ChartSpec | und
   return specs.map((spec, at) => spec && { ...spec, name: `${SIDES[at]}: ${spec.name}`, reach });
 }
 
-function highestOf({ lines, marks = [], limit = Infinity }: ChartSpec): number {
-  const values = [
-    ...lines.flatMap((line) => line.values),
-    ...marks.flatMap(({ points }) => points.map(({ value }) => value)),
-  ];
-  return Math.min(
-    limit,
-    values.reduce<number>((most, value) => Math.max(most, value ?? 0), 0),
-  );
-}

@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import {
+  byWorsening,
+  isUndecided,
   describeChange,
   describeOthers,
   describeResult,
@@ -9,27 +11,38 @@ import {
 } from '../../comparison/comparison-words.ts';
 import type { ComparedFigure, FigureResult, ResultComparison } from '../../model/comparison.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 
-/** The figures that have changed. All others are folded, unless they are all that the page has. */
-export function ComparedFigures({ figures, notes, kind }: ResultComparison): JSX.Element {
+/** The figures that have changed. */
+export function ChangedFigures({ figures }: ResultComparison): JSX.Element | null {
   const changed = figures.filter(hasChanged);
-  const others = figures.filter((figure) => !hasChanged(figure));
+  if (changed.length === 0) return null;
   return (
-    <Section id="figures" title="Figures" hint="the largest change first">
-      {changed.length > 0 && tableOf(changed, 'figures that have changed')}
+    <Card id="changed" title="Figures that changed" hint="the largest change first">
+      {tableOf(changed, 'figures that have changed')}
+    </Card>
+  );
+}
+
+/** The figures without a clear change. Those that could not be tested are one folded line. */
+export function OtherFigures({ figures, notes }: ResultComparison): JSX.Element {
+  const unchanged = figures.filter(({ result }) => result === 'no clear difference');
+  const undecided = figures.filter(isUndecided).sort(byWorsening);
+  return (
+    <Card id="figures" title="Figures without a clear change">
+      {unchanged.length > 0 && tableOf(unchanged, 'figures with no clear difference')}
+      {undecided.length > 0 && (
+        <details>
+          <summary>{describeOthers(undecided, 'Not tested')}</summary>
+          {tableOf(undecided, 'figures that were not tested')}
+        </details>
+      )}
       {notes.map((note) => (
         <p class="footnote">{note}</p>
       ))}
-      {others.length > 0 && (
-        <details open={changed.length === 0 && kind === 'soak'}>
-          <summary>{describeOthers(others)}</summary>
-          {tableOf(others, 'other figures')}
-        </details>
-      )}
-      {figures.length === 0 && <p>Neither result has recorded any.</p>}
-    </Section>
+      {unchanged.length + undecided.length === 0 && <p>There are none.</p>}
+    </Card>
   );
 }
 
@@ -51,7 +64,7 @@ const COLUMNS: Columns<ComparedFigure> = [
   [
     'samples',
     'num tight soft',
-    ({ samples }) => samples[0] > 0 && samples.map(count).join(' and '),
+    ({ samples }) => samples.some(Boolean) && samples.map(count).join(' and '),
   ],
   ['p', 'num tight soft', ({ p }) => p !== undefined && (p < 0.001 ? '< 0.001' : p.toFixed(3))],
 ];

@@ -40,7 +40,7 @@ export function Statements({ report, view, rows }: Run): JSX.Element | null {
   });
   return (
     <Card id="statements" title="Statements" hint="Select one to see the data after it.">
-      <ScrollBox label="Statements" follows={current}>
+      <ScrollBox label="Statements">
         <Table class="stack" columns={columns} rows={steps} rowProps={rowProps} />
       </ScrollBox>
     </Card>

@@ -5,8 +5,8 @@ import type { MatrixCell } from '../../../checker/contract/coverage-matrix.ts';
 import type { ContractSummary } from '../../../checker/quota/run-contract.ts';
 import { describeGrowth, describeLastNew } from '../../wording/search-progress.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
-import { goToSection } from '../parts/sections.ts';
+import { Card } from '../parts/card.tsx';
+import { goTo } from '../parts/tabs.ts';
 import { type Columns, Table } from '../parts/table.tsx';
 
 type Row = readonly [operator: string, cells: readonly MatrixCell[]];
@@ -29,7 +29,7 @@ export function CoverageMatrix({
         type="button"
         title={signature}
         aria-label={`#${at + 1} ${signature}`}
-        onClick={() => goToSection(findings[at]?.name ?? '')}
+        onClick={() => goTo(findings[at]?.name ?? '')}
       >
         #{at + 1}
       </button>
@@ -58,7 +58,7 @@ export function CoverageMatrix({
   );
 
   return (
-    <Section id="coverage" title="Coverage" hint="generated statements under memory pressure">
+    <Card id="coverage" title="Coverage" hint="generated statements under memory pressure">
       <p>
         {describeLastNew(matrix)} {describeGrowth(matrix, lengthUs)}
       </p>
@@ -77,7 +77,7 @@ export function CoverageMatrix({
       {unreachedOperators.length > 0 && (
         <p class="soft">In no plan: {unreachedOperators.join(', ')}.</p>
       )}
-    </Section>
+    </Card>
   );
 }
 

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { textsOf } from '../../bug-report/finding-texts.ts';
 import { describeRate } from '../../bug-report/finding-words.ts';
@@ -9,16 +10,35 @@ import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
-import { type FindingsProps, FindingsTable } from './findings-table.tsx';
+import { type FindingsProps, FindingsTable, standingOf } from './findings-table.tsx';
 
-/** The findings of the quota contract: a table, then a card from which each can be filed. */
-export function FindingCards({ findings, origin }: FindingsProps): JSX.Element {
+/**
+ * The findings of the quota contract: a table, then a card from which each can be filed.
+ * Regressions come first, and the findings that do not fail the run are folded.
+ */
+export function FindingCards({ findings: all, origin }: FindingsProps): JSX.Element {
+  const listOf = (findings: readonly ContractFinding[]) =>
+    findings.length > 0 && [
+      <div class="card">
+        <FindingsTable findings={findings} all={all} origin={origin} />
+      </div>,
+      findings.map((finding) => (
+        <FindingCard key={finding.name} finding={finding} origin={origin} number={all.indexOf(finding) + 1} />
+      )),
+    ];
+  const failing = all.filter(({ isExpected }) => !isExpected);
+  const accepted = all.filter(({ isExpected }) => isExpected);
+  const kinds = [...groupBy(accepted, standingOf)].map(([name, { length }]) => `${length} ${name}`);
+  const rank = (finding: ContractFinding): number => Number(standingOf(finding) !== 'regression');
   return (
     <div class="finding-cards">
-      {findings.length > 0 && <FindingsTable findings={findings} origin={origin} />}
-      {findings.map((finding, at) => (
-        <FindingCard key={finding.name} finding={finding} origin={origin} number={at + 1} />
-      ))}
+      {listOf(failing.toSorted((a, b) => rank(a) - rank(b)))}
+      {accepted.length > 0 && (
+        <details id="accepted">
+          <summary>Findings that do not fail the run: {kinds.join(', ')}</summary>
+          {listOf(accepted)}
+        </details>
+      )}
     </div>
   );
 }
@@ -30,12 +50,12 @@ interface FindingCardProps {
 }
 
 function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element {
-  const { signature, name, count, rate, isExpected, expected, observed, sql, knownDefect } =
+  const { signature, name, count, rate, expected, observed, sql, knownDefect } =
     finding;
   const { repeat, script, issue, program } = textsOf(finding, origin);
   const trigger = triggerOf(finding);
   const hints = [
-    isExpected && 'expected',
+    standingOf(finding),
     counted(count, 'execution'),
     rate && describeRate(finding),
   ];

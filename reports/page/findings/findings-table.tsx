@@ -6,12 +6,17 @@ import { describeKnown } from '../../bug-report/findings-text.ts';
 import { triggerOf } from '../../bug-report/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { goToSection } from '../parts/sections.ts';
+import { goTo } from '../parts/tabs.ts';
 import { type Columns, Table } from '../parts/table.tsx';
 
 export interface FindingsProps {
   readonly findings: readonly ContractFinding[];
   readonly origin: FindingOrigin;
+}
+
+interface FindingsTableProps extends FindingsProps {
+  /** A finding has its number from this list. */
+  readonly all: readonly ContractFinding[];
 }
 
 const REPEATS = [
@@ -22,10 +27,10 @@ const REPEATS = [
 const STATUS = ['status', 'tight', (finding: ContractFinding) => <Status {...finding} />] as const;
 
 /** A row for each finding, with its trigger and a link to its card. */
-export function FindingsTable({ findings, origin }: FindingsProps): JSX.Element {
+export function FindingsTable({ findings, all, origin }: FindingsTableProps): JSX.Element {
   const hasExpected = findings.some(({ isExpected }) => isExpected);
   const columns: Columns<ContractFinding> = [
-    ['#', 'num', (finding) => findings.indexOf(finding) + 1],
+    ['#', 'num', (finding) => all.indexOf(finding) + 1],
     ['finding', 'signature', (finding) => <CardLink {...finding} />],
     ['trigger', 'trigger', (finding) => triggerOf(finding) ?? 'unknown'],
     ['seen', 'num', (finding) => count(finding.count)],
@@ -41,20 +46,27 @@ export function FindingsTable({ findings, origin }: FindingsProps): JSX.Element 
 
 function CardLink({ name, signature }: ContractFinding): JSX.Element {
   return (
-    <button type="button" onClick={() => goToSection(name)}>
+    <button type="button" onClick={() => goTo(name)}>
       {signature}
     </button>
   );
 }
 
-function Status({ isExpected, knownDefect, regression = 'new' }: ContractFinding): JSX.Element {
-  if (knownDefect === undefined)
-    return isExpected ? <span>expected</span> : <b class="invalid">{regression}</b>;
+/** Its label against a base, or `expected`; empty for a finding that simply fails the run. */
+export function standingOf({ isExpected }: ContractFinding): string {
+  return isExpected ? 'expected' : '';
+}
+
+function Status(finding: ContractFinding): JSX.Element {
+  const { isExpected, knownDefect, regression } = finding;
+  const standing = standingOf(finding) || (knownDefect ? '' : (regression ?? 'new'));
+  const stated = isExpected ? standing : <b class="invalid">{standing}</b>;
+  if (knownDefect === undefined) return <span>{stated}</span>;
   const { issue, description } = knownDefect;
   const words = describeKnown(knownDefect);
   return (
     <span title={description}>
-      {isExpected && 'expected, '}
+      {standing && [stated, ', ']}
       {issue === undefined ? words : <a href={issueUrl(issue)}>{words}</a>}
     </span>
   );

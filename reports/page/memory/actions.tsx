@@ -5,39 +5,29 @@ import type { QuotaAction } from '../../model/memory-report.ts';
 import type { RunSummary } from '../../model/run-summary.ts';
 import { actionCounts, PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
+import { ENDINGS, type Look, Marked } from './endings.tsx';
 
-interface ActionLook {
-  /** Actions with the same effect share an entry in a legend. */
-  readonly name: string;
-  readonly colour: string;
-  readonly symbol: string;
-}
+const SPILL = { ...ENDINGS.spilled, name: 'spill' };
 
-const SPILL = { name: 'spill', colour: '--green', symbol: '▼' };
-
-const LOOKS: Readonly<Record<string, ActionLook>> = {
-  'rate-limit': { name: 'rate-limit', colour: '--blue', symbol: '•' },
-  delegate: { name: 'delegate', colour: '--purple', symbol: '◆' },
+/** Actions with the same effect share an entry in a legend. */
+const LOOKS: Readonly<Record<string, Look>> = {
+  'rate-limit': { name: 'rate-limit', colour: '--fits', symbol: '•' },
+  delegate: { name: 'delegate', colour: '--fits', symbol: '◇' },
   spill: SPILL,
   'sort-spill': SPILL,
   'agg-spill': SPILL,
-  cancel: { name: 'cancel', colour: '--vermilion', symbol: '✖' },
-  [PANIC]: { name: PANIC, colour: '--mark', symbol: '✹' },
-  'server-kill': { name: 'server-kill', colour: '--mark', symbol: '■' },
+  cancel: { ...ENDINGS.cancelled, name: 'cancel' },
+  [PANIC]: { ...ENDINGS.panicked, name: PANIC },
+  'server-kill': { ...ENDINGS.cancelled, name: 'server-kill', symbol: '✖' },
 };
 
-export function lookOf(action: string): ActionLook {
+export function lookOf(action: string): Look {
   return LOOKS[action] ?? { name: action, colour: '--soft', symbol: '○' };
 }
 
 /** An action with its symbol. `label` replaces its name. */
 export function ActionName({ action, label }: { action: string; label?: string }): JSX.Element {
-  const { colour, symbol } = lookOf(action);
-  return (
-    <span class="action" data-symbol={symbol} style={{ '--symbol': `var(${colour})` }}>
-      {label ?? action}
-    </span>
-  );
+  return <Marked {...lookOf(action)} name={label ?? action} />;
 }
 
 /** Each action and how often it was taken. */

@@ -3,14 +3,13 @@ import { span } from '../../../base/virtual-time.ts';
 import { levelRows } from '../../drawing/downsample.ts';
 import { memoryGrowth } from '../../drawing/memory-growth.ts';
 import type { MemoryReport, QuotaAction } from '../../model/memory-report.ts';
-import type { VerificationUsage } from '../../model/real-cluster.ts';
+import type { DrawnVerification } from '../../drawing/verifications.ts';
 import { PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
-import type { ChartLine, ChartMarks, ChartSpec } from '../charts/chart-spec.ts';
+import { type ChartLine, type ChartMarks, type ChartSpec, inColours } from '../charts/chart-spec.ts';
 import { lookOf } from './actions.tsx';
+import { ENDINGS } from './endings.tsx';
 
-/** Line colours of the nodes, in order. */
-const NODE_COLOURS = ['--blue', '--purple', '--node', '--soft'];
 /** A quota more than this many times the peak is not drawn: it would flatten all other lines. */
 const FAR_ABOVE = 8;
 /** Top of the scale in percent. One chunk of rows can be many times a tiny quota. */
@@ -19,11 +18,10 @@ const MOST_PERCENT = 300;
 /** Memory of each node's statements in bytes, against the quota, with each action. */
 export function bytesChart(memory: MemoryReport): ChartSpec {
   const { atUs, nodes } = levelRows(memory);
-  const lines = nodes.map(({ node, values }, i): ChartLine => {
-    return { name: node, colour: NODE_COLOURS[i % NODE_COLOURS.length] as string, values };
-  });
+  const lines = inColours(nodes.map(({ node, values }) => ({ name: node, values })));
   const most = [...memory.levels, ...memory.actions].reduce((a, b) => Math.max(a, b.consumed), 0);
-  if (memory.quota <= most * FAR_ABOVE) lines.push(quotaLine(atUs, memory.quota));
+  if (memory.quota <= most * FAR_ABOVE) 
+    lines.push({ ...quotaLine(atUs, memory.quota), name: 'quota of one statement' });
   const marks = marksOf(memory.actions, ({ consumed }) => consumed);
   const name = `Memory of all statements of a node, peak per ${span(memory.levelUs)}`;
   return { name, kind: 'bytes', atUs, stepped: true, lines, marks };
@@ -33,7 +31,7 @@ export function bytesChart(memory: MemoryReport): ChartSpec {
  * Memory as a percentage of the quota. Each action is placed by the quota of its own statement,
  * because the quota probe and the readers set lower ones.
  */
-export function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
+function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
   if (memory.actions.some(({ quota }) => quota === undefined)) return bytesChart(memory);
   const { atUs, nodes } = levelRows(memory);
   const peaks = atUs.map((_, row) => Math.max(...nodes.map(({ values }) => values[row] ?? 0)));
@@ -118,49 +116,44 @@ export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
  */
 export function endingsChart(
   memory: MemoryReport,
-  verifications: readonly VerificationUsage[],
+  verifications: readonly DrawnVerification[],
   untilUs: number,
 ): ChartSpec {
+  const ofVerifications = verificationChart(verifications);
+  if (ofVerifications !== undefined) return ofVerifications;
   const own = withoutProvoked(memory);
   const endings = own.actions.filter(({ action }) => action === PANIC || action === 'cancel');
-  const curve = verificationChart(verifications) ?? growthChart(own, untilUs);
+  const curve = growthChart(own, untilUs);
   // A curve in percent has its own marks.
   if (curve.kind !== 'bytes') return curve;
   return { ...curve, marks: marksOf(endings, ({ consumed }) => consumed) };
 }
 
-/** The ledger's verification; undefined if none was observed. */
-export function verificationChart(
-  usages: readonly VerificationUsage[] = [],
-): ChartSpec | undefined {
-  if (usages.length === 0) return undefined;
-  const peaks = usages.map(({ memoryBytes }) => memoryBytes ?? null);
-  const most = Math.max(...peaks.map((peak) => peak ?? 0));
-  const quotas = usages.map(({ quotaBytes }) =>
+/** Each verification of the ledger as a mark against its quota; undefined if none was observed. */
+export function verificationChart(all: readonly DrawnVerification[]): ChartSpec | undefined {
+  // An error shows that the quota was reached, also if the peak was not observed.
+  const points = all.flatMap(({ atUs, endings, quotaBytes, memoryBytes }) => {
+    const value = memoryBytes ?? (endings[0] === 'completed' ? undefined : quotaBytes);
+    return value === undefined ? [] : { atUs, endings, value };
+  });
+  if (points.length === 0) return undefined;
+  const most = points.reduce((top, { value }) => Math.max(top, value), 0);
+  const quotas = all.map(({ quotaBytes }) =>
     quotaBytes > 0 && quotaBytes <= most * FAR_ABOVE ? quotaBytes : null,
   );
-  const breaches = usages
-    .filter(({ ending }) => ending !== 'completed')
-    .map(({ atUs, ending, quotaBytes, memoryBytes = quotaBytes }) => ({
-      atUs,
-      node: '',
-      action: ending === 'spilled' ? 'spill' : 'cancel',
-      consumed: memoryBytes,
-    }));
-  const lastQuota = usages.at(-1)?.quotaBytes ?? 0;
+  const lastQuota = all.at(-1)?.quotaBytes ?? 0;
   const quotaName = quotas.some(Boolean)
     ? 'quota'
     : `quota: ${lastQuota ? `${bytes(lastQuota)}, off the scale` : 'none'}`;
+  const kinds = groupBy(points, ({ endings }) => endings.map((one) => ENDINGS[one].name).join(' or '));
   return {
-    name: 'Peak memory of each verification against its quota',
+    name: 'Peak memory of each verification',
     kind: 'bytes',
-    atUs: usages.map(({ atUs }) => atUs),
-    stepped: false,
-    lines: [
-      { name: 'tracked', colour: '--blue', values: peaks, filled: true },
-      { name: quotaName, colour: '--ink', dashed: true, values: quotas },
-    ],
-    marks: marksOf(breaches, ({ consumed }) => consumed),
+    atUs: all.map(({ atUs }) => atUs),
+    stepped: true,
+    hasFaultBands: true,
+    lines: [{ name: quotaName, colour: '--ink', dashed: true, values: quotas }],
+    marks: [...kinds].map(([name, same]) => ({ ...ENDINGS[same[0].endings[0]], name, points: same })),
   };
 }
 

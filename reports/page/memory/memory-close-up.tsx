@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { counted } from '../../../base/counted.ts';
 import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
 import type { Retraced } from '../../model/retraced.ts';
@@ -94,6 +95,9 @@ function endOf(worst: WorstStatement): string {
   return `${disk}it ${verb} with ${errorCode === undefined ? '' : `error ${errorCode}: `}${message}`;
 }
 
+/** The last actions decide the outcome, so only the earlier ones are folded. */
+const LAST_ACTIONS = 7;
+
 function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Element {
   const hasTokens = actions.some(({ tokensLeft }) => tokensLeft !== undefined);
   const columns: Columns<StatementQuotaAction> = [
@@ -103,13 +107,24 @@ function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Elemen
     ['tracked', 'num tight', ({ consumed }) => bytes(consumed)],
     quota > 0 && ['of quota', 'num tight', ({ consumed }) => percent(consumed, quota)],
   ];
-  // The list opens at the action that decided the outcome.
   const rowProps = (one: StatementQuotaAction) => ({
     class: one === actions.at(-1) ? 'current' : '',
   });
-  return (
-    <ScrollBox label="Quota actions" class="low">
-      <Table columns={columns} rows={actions} rowProps={rowProps} />
+  const tableOf = (label: string, rows: readonly StatementQuotaAction[]) => (
+    <ScrollBox label={label}>
+      <Table columns={columns} rows={rows} rowProps={rowProps} />
     </ScrollBox>
+  );
+  const earlier = actions.slice(0, -LAST_ACTIONS);
+  return (
+    <div>
+      {earlier.length > 0 && (
+        <details>
+          <summary>{counted(earlier.length, 'earlier action')}</summary>
+          {tableOf('Earlier quota actions', earlier)}
+        </details>
+      )}
+      {tableOf('Quota actions', actions.slice(-LAST_ACTIONS))}
+    </div>
   );
 }

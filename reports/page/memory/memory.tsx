@@ -4,7 +4,7 @@ import { count } from '../../../base/counted.ts';
 import { bytes } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { Run } from '../open-run.ts';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { countedActions } from './actions.tsx';
 import { bytesChart, provokedChart, withoutProvoked } from './memory-charts.ts';
 import { MemoryCloseUp } from './memory-close-up.tsx';
@@ -36,16 +36,16 @@ export function Memory({ report, view }: Run): JSX.Element | undefined {
   const others = hasProbe ? '; the quota probe sets lower ones' : '';
   const hint = `Most statements have a quota of ${bytes(quota)}${others}.`;
   return (
-    <Section id="memory" class="screen-only" title="Memory" hint={hint}>
-      <div class="card">
+    <div id="memory">
+      <Card title="Quota actions" hint={hint}>
         <p>
           {countedActions(summary)}
           {actions.length < all && <span class="soft">({count(actions.length)} drawn)</span>}
         </p>
         <Chart spec={spec} report={report} view={view} />
         {provoked && <Chart spec={provoked} report={report} view={view} />}
-      </div>
+      </Card>
       {worst?.isCulprit === false && <MemoryCloseUp worst={worst} view={view} />}
-    </Section>
+    </div>
   );
 }

@@ -3,6 +3,7 @@ import { useMemo } from 'preact/hooks';
 import { counted } from '../../../base/counted.ts';
 import { clock } from '../../../base/virtual-time.ts';
 import { stagesOf } from '../../drawing/memory-growth.ts';
+import { drawnVerifications } from '../../drawing/verifications.ts';
 import type { MemoryReport } from '../../model/memory-report.ts';
 import { describePanics, PANIC } from '../../wording/panics.ts';
 import { Chart } from '../charts/chart.tsx';
@@ -10,7 +11,7 @@ import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { View } from '../time/view.ts';
 import { ActionName } from './actions.tsx';
-import { growthChart } from './memory-charts.ts';
+import { growthChart, verificationChart } from './memory-charts.ts';
 
 /** A shorter run has too few measurements for a curve. */
 const LEAST_LEVELS = 6;
@@ -19,7 +20,11 @@ const LEAST_LEVELS = 6;
 export function Panics({ report, view, memory }: Run & { memory: MemoryReport }): JSX.Element {
   // The other charts open zoomed in on the failure.
   const whole = useMemo(() => new View(view.whole, view.cursor), [view]);
-  const spec = useMemo(() => growthChart(memory, view.whole.toUs), [memory]);
+  const spec = useMemo(() => {
+    const isOfVerification = Boolean(report.summary.coverage?.verificationBreaches?.panicked);
+    const own = isOfVerification ? verificationChart(drawnVerifications(report)) : undefined;
+    return own ?? growthChart(memory, view.whole.toUs);
+  }, [memory]);
   const { total = 0 } = report.summary.coverage?.breaches ?? {};
   const panics = describePanics(report.summary);
   const title = (

@@ -48,7 +48,7 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
           />
         )}
         {bar(0, allowed, 'var(--blue)')}
-        {bar(allowed, maxConsumed, 'var(--vermilion)')}
+        {bar(allowed, maxConsumed, 'var(--ink)')}
         {text(bytes(maxConsumed), BAR_X + BAR_WIDTH / 2, y(maxConsumed) - 6, 'middle', '')}
         {text(
           isOfDisk ? 'left on disk' : worst.isLeft ? 'not released' : 'peak',

@@ -19,7 +19,7 @@ const COLUMNS: Columns<Downtime> = [
 
 export function DowntimeTable({ rows }: { readonly rows: readonly Downtime[] }): JSX.Element {
   return (
-    <ScrollBox label="Downtime by kind of fault" class="framed">
+    <ScrollBox label="Downtime by kind of fault">
       <Table columns={COLUMNS} rows={rows} />
     </ScrollBox>
   );

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
-import { signed, VERDICT_SIGN } from '../../wording/wording.ts';
+import { signed } from '../../wording/wording.ts';
+import { Card } from './card.tsx';
 import { type Term, Terms } from './terms.tsx';
 
 /** The rows of a result, with their details. The verdict that opens a row has its colour. */
@@ -17,13 +18,17 @@ export function ResultRows({ rows }: { readonly rows: readonly ResultRow[] }): J
 /** `✓ money ✗ memory`, for a page whose rows come later. */
 export function RowSigns({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
   const signs = rows.map(
-    ({ name, verdict }) =>
-      verdict && [
-        ' · ',
-        <b class={verdict}>
-          {VERDICT_SIGN[verdict]}&nbsp;{name}
-        </b>,
-      ],
+    ({ name, verdict }) => verdict && <span class={verdict}>{signed(verdict, name)} </span>,
   );
-  return <>{signs}</>;
+  return <p class="signs">{signs}</p>;
+}
+
+/** The rows that no tile states, such as what was not checked. */
+export function Remarks({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element | null {
+  if (rows.length === 0) return null;
+  return (
+    <Card id="remarks" title="Limits of this result">
+      <ResultRows rows={rows} />
+    </Card>
+  );
 }

@@ -1,5 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { useObserved } from './observable.ts';
+import { CURRENT_TAB } from './tabs.ts';
 
 interface ScrollBoxProps {
   /** Name for screen readers. */
@@ -13,12 +15,12 @@ interface ScrollBoxProps {
 /** Pixels kept visible around the current element; more than a sticky header. */
 const CONTEXT = 64;
 
-/** Content that scrolls on its own, also by keyboard. */
+/** Content that scrolls on its own, also by keyboard. A table scrolls only sideways. */
 export function ScrollBox(props: ScrollBoxProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (box.current !== null) reveal(box.current);
-  }, [props.follows]);
+  }, [props.follows, useObserved(CURRENT_TAB)]);
   return (
     // biome-ignore lint/a11y/useSemanticElements: not a form, so not a fieldset.
     <div

@@ -1,10 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useObserved } from './observable.ts';
-import { FOLDED, fold } from './sections.ts';
 
 interface SectionProps {
   readonly id?: string;
-  readonly class?: string;
   readonly title: string;
   /** A remark beside the title. */
   readonly hint?: ComponentChildren;
@@ -13,26 +10,12 @@ interface SectionProps {
   readonly children: ComponentChildren;
 }
 
+/** A title above several cards. */
 export function Section({ title, hint, tools, children, ...rest }: SectionProps): JSX.Element {
-  const { id = '' } = rest;
-  const isFolded = useObserved(FOLDED)[id];
-  const toggle = (
-    <button
-      type="button"
-      class="fold"
-      aria-expanded={!isFolded}
-      onClick={() => fold(id, !isFolded)}
-    >
-      {title}
-    </button>
-  );
   return (
-    <section
-      {...rest}
-      class={[rest.class, isFolded && 'folded'].filter(Boolean).join(' ') || undefined}
-    >
+    <section {...rest}>
       <div class="head">
-        <h2>{isFolded === undefined ? title : toggle}</h2>
+        <h2>{title}</h2>
         {hint !== undefined && <span class="soft">{hint}</span>}
         {tools && <div class="tools">{tools}</div>}
       </div>

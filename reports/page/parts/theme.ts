@@ -1,5 +1,6 @@
 /** The colour scheme: that of the system, until the reader switches it. */
 import { Observable } from './observable.ts';
+import { IS_PRINTING } from './printing.ts';
 
 const STORAGE_KEY = 'wavetank-theme';
 const SYSTEM_IS_DARK = matchMedia('(prefers-color-scheme: dark)');
@@ -10,7 +11,8 @@ export const IS_DARK = new Observable(false);
 
 function apply(chosen: string): void {
   ROOT.setAttribute('data-theme', chosen);
-  IS_DARK.set(chosen === '' ? SYSTEM_IS_DARK.matches : chosen === 'dark');
+  const isDark = chosen === '' ? SYSTEM_IS_DARK.matches : chosen === 'dark';
+  IS_DARK.set(isDark && !IS_PRINTING.value);
 }
 
 /** Switching back to the system's scheme forgets the choice. */
@@ -41,4 +43,6 @@ export function colour(property: string): string {
 }
 
 apply(withStorage((storage) => storage.getItem(STORAGE_KEY)) ?? '');
-SYSTEM_IS_DARK.addEventListener('change', () => apply(ROOT.getAttribute('data-theme') ?? ''));
+const applyAgain = (): void => apply(ROOT.getAttribute('data-theme') ?? '');
+SYSTEM_IS_DARK.addEventListener('change', applyAgain);
+IS_PRINTING.listen(applyAgain);

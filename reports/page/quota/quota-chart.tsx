@@ -4,16 +4,18 @@ import { labelOf, peakOf, summaryOf } from '../../wording/quota-table.ts';
 import { bytes } from '../../wording/wording.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 
-const PLOT = { left: 64, top: 10, height: 200, step: 72, bar: 24 } as const;
+const PLOT = { left: 64, top: 10, height: 220, step: 84, bar: 24 } as const;
 /** Below the plot: the quota, then a line for each ending. */
 const LINE_HEIGHT = 16;
 const MAX_GRID_LINES = 6;
+/** A chart that would have to shrink further is scrolled instead. */
+const SMALLEST_SCALE = 0.8;
 
 /** Any other label is a violation. */
 const COLOURS: Readonly<Record<string, string>> = {
-  completed: 'var(--good)',
-  spilled: 'var(--good)',
-  cancelled: 'var(--soft)',
+  completed: 'var(--soft)',
+  spilled: 'var(--spill)',
+  cancelled: 'var(--cancel)',
   failed: 'var(--unsure)',
   disconnected: 'var(--unsure)',
   'timed out': 'var(--unsure)',
@@ -59,9 +61,9 @@ export function QuotaChart(props: { steps: readonly Step[]; range: Range }): JSX
   return (
     <figure>
       <ScrollBox label="Chart of the sweep">
-        <svg role="img" viewBox={`0 0 ${width} ${height}`} width={width}>
+        <svg role="img" viewBox={`0 0 ${width} ${height}`} width={width} style={{ minWidth: `${SMALLEST_SCALE * width}px` }}>
           <title>
-            Peak memory and disk usage under each quota. The table has the same figures.
+            Peak memory and disk usage under each quota. The tab Executions has the figures.
           </title>
           {grid.map((value) => (
             <g key={value}>
@@ -79,8 +81,8 @@ export function QuotaChart(props: { steps: readonly Step[]; range: Range }): JSX
         </svg>
       </ScrollBox>
       <figcaption class="soft">
-        <span style="color:var(--blue)">■</span> memory (left){' '}
-        <span style="color:var(--purple)">■</span> disk (right){' '}
+        <span style="color:var(--blue)">■</span> peak memory{' '}
+        <span style="color:var(--spill)">■</span> spilled to disk{' '}
         <span style="color:var(--ink)">━</span> quota
       </figcaption>
     </figure>
@@ -107,7 +109,7 @@ function Column(props: {
   return (
     <>
       {bar(-PLOT.bar - 1, peakOf(step, 'memoryBytes'), 'var(--blue)', `memory ${memory}`)}
-      {bar(1, peakOf(step, 'diskBytes'), 'var(--purple)', `disk ${disk}`)}
+      {bar(1, peakOf(step, 'diskBytes'), 'var(--spill)', `disk ${disk}`)}
       {quotaBytes > 0 && (
         <path d={`M${-half} ${y(quotaBytes)}H${half}`} stroke="var(--ink)" stroke-width="2" />
       )}

@@ -10,39 +10,47 @@ import { QuotaChart, type Range } from './quota-chart.tsx';
 interface SweepCardProps {
   readonly target: TargetSweep;
   readonly range: Range;
-  readonly isEstimate: boolean;
+  /** The top of the page then names the server and its verdict. */
+  readonly isOnlyOne: boolean;
 }
 
 type Row = ReturnType<typeof summaryOf> & { readonly quota: string };
 
-/** The conclusions of one server's sweep, above its chart and its table. */
-export function SweepCard({ target, range, isEstimate }: SweepCardProps): JSX.Element {
+/** The conclusions of one server's sweep, above its chart. */
+export function SweepCard({ target, range, isOnlyOne }: SweepCardProps): JSX.Element {
   const { version, server, verdict } = target;
   const rows = quotaRows([target]);
   const steps = rows.filter(({ remedy }) => remedy === undefined).flatMap(({ cells }) => cells);
+  const [answer = 'The query did not run.', ...others] = steps.length > 0 ? conclusionsOf(target) : [];
+  const hint = !isOnlyOne && [<Badge verdict={verdict} />, ` ${version}, ${server}`];
+  return (
+    <Card title={answer} hint={hint}>
+      <p>{others.join(' ')}</p>
+      {steps.length > 0 && <QuotaChart steps={steps} range={range} />}
+    </Card>
+  );
+}
+
+/** The figures of one server's sweep, with a row for each quota. */
+export function SweepTable(props: { target: TargetSweep; isEstimate: boolean }): JSX.Element {
+  const { target, isEstimate } = props;
   const columns: Columns<Row> = [
     ['quota', '', ({ quota }) => quota],
     ['ending', '', ({ ending }) => ending],
-    ['memory', 'num', ({ memory }) => memory],
-    ['disk', 'num', ({ disk }) => disk],
-    !isEstimate && ['time', 'num', ({ time }) => time],
+    ['memory', 'num tight', ({ memory }) => memory],
+    ['disk', 'num tight', ({ disk }) => disk],
+    !isEstimate && ['time', 'num tight', ({ time }) => time],
     ['result', '', ({ result }) => result],
   ];
-  const summaries = rows.map((row) => ({
+  const summaries = quotaRows([target]).map((row) => ({
     quota: labelOf(row, target.executions),
     ...summaryOf(row.cells.flat()),
   }));
   return (
-    <Card title={`${version}, ${server}`} hint={<Badge verdict={verdict} />}>
-      <p>{steps.length === 0 ? 'The query did not run.' : conclusionsOf(target).join(' ')}</p>
-      {steps.length > 0 && (
-        <div class="sweep">
-          <QuotaChart steps={steps} range={range} />
-          <ScrollBox label={`Endings on ${server}`}>
-            <Table columns={columns} rows={summaries} />
-          </ScrollBox>
-        </div>
-      )}
+    <Card title={`${target.version}, ${target.server}`}>
+      <ScrollBox label={`Endings on ${target.server}`}>
+        <Table columns={columns} rows={summaries} />
+      </ScrollBox>
     </Card>
   );
 }

@@ -3,6 +3,7 @@ import type { QuotaReport, TargetSweep } from '../../model/quota-sweep.ts';
 import { examinedBy } from '../../summary/check-counts.ts';
 import { type CheckRow, checkGroups } from '../../summary/check-groups.ts';
 import { Badge } from '../parts/badge.tsx';
+import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 
 interface SweepChecksProps {
@@ -24,17 +25,8 @@ export function SweepChecks({ target, rules }: SweepChecksProps): JSX.Element {
     ['examined', 'num tight', ({ check }) => examinedBy(check)],
   ];
   return (
-    <div class="sweep-checks">
-      <h3>
-        {version}, {server}
-      </h3>
-      <div class="framed">
-        <Table
-          class="stack"
-          columns={columns}
-          rows={checkGroups(checks).flatMap(({ rows }) => rows)}
-        />
-      </div>
+    <Card title={`${version}, ${server}`}>
+      <Table class="stack" columns={columns} rows={checkGroups(checks).flatMap(({ rows }) => rows)} />
       {notExamined.length > 0 && (
         <ul>
           {notExamined.map((text) => (
@@ -42,7 +34,7 @@ export function SweepChecks({ target, rules }: SweepChecksProps): JSX.Element {
           ))}
         </ul>
       )}
-    </div>
+    </Card>
   );
 }
 

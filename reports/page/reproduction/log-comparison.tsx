@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { Reproduction } from '../../model/reproduction.ts';
 import { formatLineRun, logNotes, logTable } from '../../wording/reproduction-outcome.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { Table, textColumns } from '../parts/table.tsx';
 
 /** The log of each run's worst statement next to the log in the issue, one message per row. */
@@ -13,8 +13,8 @@ export function LogComparison(report: Reproduction): JSX.Element {
   );
   const hint = 'One message per row. ✓: the affected version logged it too, in the same order.';
   return (
-    <Section id="log" title="The log of the worst statement" hint={hint}>
-      <ScrollBox label="Logs side by side" class="framed">
+    <Card id="log" title="The log of the worst statement" hint={hint}>
+      <ScrollBox label="Logs side by side">
         <Table id="logs" columns={textColumns(head)} rows={rows} />
       </ScrollBox>
       {logNotes(report).map((note) => (
@@ -22,6 +22,6 @@ export function LogComparison(report: Reproduction): JSX.Element {
           {note}
         </p>
       ))}
-    </Section>
+    </Card>
   );
 }

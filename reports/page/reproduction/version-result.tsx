@@ -5,8 +5,9 @@ import type { ReproductionPicture } from '../../drawing/page-data.ts';
 import type { ColumnResult } from '../../model/reproduction.ts';
 import { describePanics } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
+import type { ChartSpec } from '../charts/chart-spec.ts';
 import { Chart } from '../charts/chart.tsx';
-import { bytesChart } from '../memory/memory-charts.ts';
+import { endingsChart } from '../memory/memory-charts.ts';
 import { Badge } from '../parts/badge.tsx';
 import type { View } from '../time/view.ts';
 
@@ -20,13 +21,18 @@ interface VersionResultProps {
 
 const HEIGHT = 200;
 
+export function chartOf(picture: ReproductionPicture): ChartSpec | undefined {
+  const { memory, verifications = [], untilUs } = picture;
+  return memory && endingsChart(memory, verifications, untilUs);
+}
+
 /** The result of one version, above its memory against the quota. */
 export function VersionResult({ column, picture, view, reach }: VersionResultProps): JSX.Element {
   const { title, summary, expected, trouble } = column;
-  const spec = useMemo(
-    () => picture?.memory && { ...bytesChart(picture.memory), reach, height: HEIGHT },
-    [picture, reach],
-  );
+  const spec = useMemo(() => {
+    const own = picture && chartOf(picture);
+    return own && { ...own, reach, height: HEIGHT };
+  }, [picture, reach]);
   if (summary === undefined) {
     return (
       <article class="card">

@@ -3,25 +3,28 @@ import { counted } from '../../../base/counted.ts';
 import type { RuleCounts } from '../../../rules/collector.ts';
 import { checkCounts, examinedBy } from '../../summary/check-counts.ts';
 import { type CheckRow, checkGroups } from '../../summary/check-groups.ts';
+import { rowsOfRun } from '../../summary/run-rows.ts';
+import { ResultRows } from '../parts/result-rows.tsx';
 import { describeCounts } from '../../summary/rule-counts.ts';
 import { describeExpected } from '../../wording/expected.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Badge } from '../parts/badge.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 
 /** Every check with its rule and the cases that it examined, and what no check covers. */
-export function Checks(run: Run): JSX.Element {
+export function Checks(run: Run & { readonly hasRows: boolean }): JSX.Element {
   const { checks, notChecked, summary } = run.report;
   const isRunning = run.report.running !== undefined;
   const violated = checks.filter(({ verdict, expected }) => verdict === 'invalid' || expected);
   const others = checks.filter((check) => !violated.includes(check));
   return (
-    <Section id="checks" title="Checks" hint={checkCounts(checks, isRunning)}>
+    <Card id="checks" title="Checks" hint={checkCounts(checks, isRunning)}>
       {summary.verdict === 'valid' && <p id="shown">{asSentence(summary.cause)}.</p>}
+      {run.hasRows && <ResultRows rows={rowsOfRun(run.report)} />}
       {violated.length > 0 && checkTable(violated, run)}
-      <details open={summary.verdict === 'unknown' && !isRunning}>
+      <details open={violated.length === 0}>
         <summary>{counted(others.length, 'check')} without a violation</summary>
         {checkTable(others, run)}
       </details>
@@ -35,7 +38,7 @@ export function Checks(run: Run): JSX.Element {
           </ul>
         </>
       )}
-    </Section>
+    </Card>
   );
 }
 
@@ -51,7 +54,6 @@ function checkTable(checks: Run['report']['checks'], run: Run): JSX.Element {
     </tbody>
   ));
   return (
-    <div class="framed">
       <table class="stack">
         <thead>
           <tr>
@@ -63,7 +65,6 @@ function checkTable(checks: Run['report']['checks'], run: Run): JSX.Element {
         </thead>
         {groups}
       </table>
-    </div>
   );
 }
 

@@ -5,7 +5,6 @@ import { wordingOf } from '../../wording/target-wording.ts';
 import { bytes, verificationRows } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
-import { Section } from '../parts/section.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { Files } from './files.tsx';
 
@@ -17,8 +16,8 @@ export function Details({ report, files }: Run): JSX.Element {
   const settings = configuration.map(({ name, value }): Term => [name, value]);
   const { clockNote } = wordingOf(summary);
   return (
-    <Section id="details" title="Details">
-      <div class="results screen-only">
+    <div id="details">
+      <div class="sides">
         <Card title="Run">
           <Terms class="facts" terms={runFacts(report)} />
         </Card>
@@ -26,20 +25,15 @@ export function Details({ report, files }: Run): JSX.Element {
           <Terms class="facts" terms={clusterFacts(report)} />
         </Card>
       </div>
-      {files && (
-        <div class="screen-only">
-          <Files {...files} />
-        </div>
-      )}
-      <details class="screen-only">
-        <summary>Configuration</summary>
+      {files && <Files {...files} />}
+      <Card title="Configuration">
         <Terms class="settings" terms={settings} />
-      </details>
+      </Card>
       <footer>
         Run by Wavetank {versions.wavetank} on Node {versions.node}. {clockNote && `${clockNote} `}
         The other files of this run are in <code>{summary.runDir}</code>.
       </footer>
-    </Section>
+    </div>
   );
 }
 

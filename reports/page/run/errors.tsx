@@ -3,7 +3,7 @@ import { count, counted } from '../../../base/counted.ts';
 import { short } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 
@@ -32,12 +32,12 @@ export function Errors({ report, view }: Run): JSX.Element | null {
   }).flatMap(([cause, n]) => (n > 0 ? `${count(n)} ${cause}` : []));
   const hint = `${counted(total, 'failed request')}, including those of verifications and probes: ${parts.join(', ')}.`;
   return (
-    <Section id="errors" class="screen-only" title="Errors" hint={hint}>
+    <Card id="errors" title="Errors" hint={hint}>
       {rows.length > 0 && (
-        <ScrollBox label="Errors" class="framed">
+        <ScrollBox label="Errors">
           <Table columns={columns} rows={rows} />
         </ScrollBox>
       )}
-    </Section>
+    </Card>
   );
 }

@@ -15,9 +15,10 @@ import {
 } from '../../wording/plan-outcome.ts';
 import type { Run } from '../open-run.ts';
 import { useObserved } from '../parts/observable.ts';
+import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
-import { goToSection } from '../parts/sections.ts';
+import { Card } from '../parts/card.tsx';
+import { goTo } from '../parts/tabs.ts';
 import { type Columns, Table } from '../parts/table.tsx';
 import type { View } from '../time/view.ts';
 
@@ -43,7 +44,7 @@ export function Faults({ report, view }: Run): JSX.Element {
     );
   const hint = rows.length === 0 ? 'none planned' : `${count(effective.length)} took effect`;
   return (
-    <Section id="faults" class="screen-only" title="Faults" hint={hint}>
+    <Card id="faults" title="Faults" hint={hint}>
       {effective.length > 0 && <FaultTable label="Faults" rows={effective} view={view} />}
       {folded(`${count(idle.length)} had no effect`, idle)}
       {folded(
@@ -54,7 +55,7 @@ export function Faults({ report, view }: Run): JSX.Element {
         `${count(rest.length)} more in the plan: faults not reached, and fault points that did not fire`,
         rest,
       )}
-    </Section>
+    </Card>
   );
 }
 
@@ -68,13 +69,14 @@ interface FaultTableProps {
 function FaultTable({ label, rows, view }: FaultTableProps): JSX.Element {
   const [all, showAll] = useState(false);
   const atUs = useObserved(view.cursor)?.atUs ?? -1;
-  const shown = rowsAround(rows, atUs, all ? rows.length : ROWS_SHOWN);
+  const isPrinting = useObserved(IS_PRINTING);
+  const shown = rowsAround(rows, atUs, all || isPrinting ? rows.length : ROWS_SHOWN);
   const rowProps = ({ happened }: PlanOutcome) => ({
     class: happened && happened.atUs <= atUs && atUs <= happened.untilUs ? 'current' : '',
   });
   return (
     <>
-      <ScrollBox label={label} class="framed" follows={atUs}>
+      <ScrollBox label={label}>
         <Table columns={columnsOn(view)} rows={shown} rowProps={rowProps} />
       </ScrollBox>
       {shown.length < rows.length && (
@@ -93,7 +95,7 @@ function columnsOn(view: View): Columns<PlanOutcome> {
     const show = (): void => {
       view.show({ fromUs: atUs - marginUs, toUs: untilUs + marginUs });
       view.moveTo(atUs);
-      goToSection('timeline');
+      goTo('timeline');
     };
     return (
       <button type="button" class="time" title="Show on the timeline" onClick={show}>

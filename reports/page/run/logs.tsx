@@ -9,9 +9,10 @@ import { hasWords } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { LogText } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
+import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { SearchField } from '../parts/search-field.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 
 /** Only the lines near the cursor are rendered: a page of them, and a margin on each side. */
@@ -40,14 +41,14 @@ export function Logs(run: Run): JSX.Element {
     </>
   );
   return (
-    <Section id="logs" class="screen-only" title="Logs" tools={tools}>
+    <Card id="logs" title="Logs" tools={tools}>
       <Lines {...run} lines={found} />
       <p class="footnote">
         {found.length < logs.length && `${count(found.length)} of `}
         {describeLogExtent(run.log, run.report.firstViolation)}{' '}
         {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
       </p>
-    </Section>
+    </Card>
   );
 }
 
@@ -59,8 +60,9 @@ function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JS
     0,
     lines.findIndex((line) => line.atUs === lines[current]?.atUs),
   );
-  const from = Math.max(0, anchor - (anchor % PAGE) - MARGIN);
-  const until = Math.max(anchor - (anchor % PAGE) + PAGE, current) + MARGIN;
+  const isPrinting = useObserved(IS_PRINTING);
+  const from = isPrinting ? 0 : Math.max(0, anchor - (anchor % PAGE) - MARGIN);
+  const until = isPrinting ? lines.length : Math.max(anchor - (anchor % PAGE) + PAGE, current) + MARGIN;
   const rows = lines.slice(from, until).map((line, i) => (
     <div key={from + i} class={from + i >= anchor && from + i <= current ? 'line current' : 'line'}>
       <TimeLink view={view} atUs={line.atUs} />
@@ -87,7 +89,7 @@ function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JS
       </button>
     );
   return (
-    <ScrollBox label="Log lines" class="log framed" follows={lines[current]}>
+    <ScrollBox label="Log lines" class="log" follows={lines[current]}>
       {more(lines[from - 1], counted(from, 'earlier line'))}
       {rows}
       {more(lines[until], counted(lines.length - until, 'later line'))}

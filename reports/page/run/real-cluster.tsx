@@ -1,29 +1,28 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { commitLines, type SampledLine, storeLines } from '../../drawing/cluster-series.ts';
+import { drawnVerifications } from '../../drawing/verifications.ts';
 import type { ClusterSample } from '../../model/real-cluster.ts';
 import { clusterFacts } from '../../wording/real-cluster.ts';
 import { Chart } from '../charts/chart.tsx';
 import { type ChartSpec, inColours } from '../charts/chart-spec.ts';
 import { verificationChart } from '../memory/memory-charts.ts';
 import type { Run } from '../open-run.ts';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 
 export function hasClusterSection({ summary, realCluster }: Run['report']): boolean {
   return clusterFacts(summary.servers).length > 0 || Boolean(realCluster?.verifications.length);
 }
 
 /** The versions, regions and commits of real servers. */
-export function RealCluster({ report, view, ledger }: Run): JSX.Element {
+export function RealCluster({ report, view }: Run): JSX.Element {
   const { realCluster, summary } = report;
   const specs = useMemo(() => {
-    // A valid ledger has this chart at the top of the page.
-    const verification = ledger ? undefined : verificationChart(realCluster?.verifications);
+    const verification = verificationChart(drawnVerifications(report));
     return [...(verification ? [verification] : []), ...chartsOf(realCluster?.samples ?? [])];
-  }, [realCluster, ledger]);
+  }, [report]);
   return (
-    <Section id="cluster" title="Cluster">
-      <div class="card">
+    <Card id="cluster" title="Cluster">
         {clusterFacts(summary.servers).map(([name, text]) => (
           <p key={name}>
             <span class="soft">{name}:</span> {text}
@@ -32,8 +31,7 @@ export function RealCluster({ report, view, ledger }: Run): JSX.Element {
         {specs.map((spec) => (
           <Chart key={spec.name} spec={spec} report={report} view={view} />
         ))}
-      </div>
-    </Section>
+    </Card>
   );
 }
 

@@ -6,7 +6,7 @@ import type { LoadFigures, RecoveryPeriod } from '../../../checker/recovery/summ
 import type { Run } from '../open-run.ts';
 import { DOWNTIME_HINT, DowntimeTable } from '../parts/downtime-table.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 
@@ -34,7 +34,7 @@ export function Recovery({ report, view }: Run): JSX.Element {
     ['result', 'wide', resultOf],
   ];
   return (
-    <Section id="downtime" class="screen-only" title="Downtime" hint={downtime && DOWNTIME_HINT}>
+    <Card id="downtime" title="Downtime" hint={downtime && DOWNTIME_HINT}>
       {downtime && <DowntimeTable rows={downtime} />}
       {periods && (
         <details open={periods.some(({ result }) => result === 'collapsed')}>
@@ -42,12 +42,12 @@ export function Recovery({ report, view }: Run): JSX.Element {
             Recovery in {counted(periods.length, 'period')}, with the undisturbed load in
             parentheses
           </summary>
-          <ScrollBox label="Recovery" class="framed">
+          <ScrollBox label="Recovery">
             <Table columns={columns} rows={periods} />
           </ScrollBox>
         </details>
       )}
-    </Section>
+    </Card>
   );
 }
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Run } from '../open-run.ts';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { Rerun } from './rerun.tsx';
 import { Smallest } from './smallest.tsx';
@@ -12,10 +12,12 @@ export function Reproduce(run: Run): JSX.Element {
     (each): Term => [each.purpose, <CopyableCommand {...each} />],
   );
   return (
-    <Section id="reproduce" title="Reproduce">
-      <Terms class="commands" terms={commands} />
+    <div id="reproduce">
+      <Card title="Commands">
+        <Terms class="commands" terms={commands} />
+      </Card>
       {run.shrunk && <Smallest {...run.shrunk} />}
       <Rerun {...run} />
-    </Section>
+    </div>
   );
 }

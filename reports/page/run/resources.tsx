@@ -9,7 +9,7 @@ import { Chart } from '../charts/chart.tsx';
 import { type ChartSpec, inColours } from '../charts/chart-spec.ts';
 import type { Run } from '../open-run.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { View } from '../time/view.ts';
 
 const TITLES: Readonly<Record<ServerResource, string>> = {
@@ -43,8 +43,7 @@ export function Resources({ report, view }: Run): JSX.Element {
   // The other charts open zoomed in on the failure, where no growth would show.
   const whole = useMemo(() => new View(view.whole, view.cursor), [view]);
   return (
-    <Section id="resources" title="Resources">
-      <div class="card">
+    <Card id="resources" title="Resources">
         {growth.map((one, at) => (
           <Growth key={at} growth={one} isOpen={at === 0 && leadsWithResources(report)} />
         ))}
@@ -63,8 +62,7 @@ export function Resources({ report, view }: Run): JSX.Element {
         {specs.map((spec) => (
           <Chart key={spec.name} spec={spec} report={report} view={whole} />
         ))}
-      </div>
-    </Section>
+    </Card>
   );
 }
 

@@ -1,12 +1,13 @@
 import type { Moment } from '../../html/moment-link.ts';
 import { goToFailure, momentOf, type Run, rowAt } from '../open-run.ts';
-import { goToSection } from '../parts/sections.ts';
+import { goTo } from '../parts/tabs.ts';
 import type { Shortcut } from '../parts/shortcuts.tsx';
 
 /** The keys of a run's page. */
 export function shortcutsOf(run: Run): Shortcut[] {
   const { view, failure, log } = run;
   const toFailure: Shortcut = ['f', 'Move the cursor to the failure', () => goToFailure(run)];
+  const search: Shortcut = ['/', 'Search the logs', () => goTo('logs', 'input')];
   return [
     ['j', 'Next event', () => step(run, 1)],
     ['k', 'Previous event', () => step(run, -1)],
@@ -14,7 +15,7 @@ export function shortcutsOf(run: Run): Shortcut[] {
     ['+', 'Zoom in on the cursor', () => view.zoom(2)],
     ['-', 'Zoom out', () => view.zoom(0.5)],
     ['0', 'Show the whole run', () => view.show(view.whole)],
-    ...(log.logs.length === 0 ? [] : [['/', 'Search the logs', searchLogs] as const]),
+    ...(log.logs.length === 0 ? [] : [search]),
   ];
 }
 
@@ -36,9 +37,4 @@ function adjacentTime({ report, view }: Run, by: 1 | -1): Moment | undefined {
   const ahead = [...events, ...ends].filter((us) => (us - nowUs) * by > 0);
   const [atUs] = ahead.sort((a, b) => (a - b) * by);
   return atUs === undefined ? undefined : { atUs };
-}
-
-function searchLogs(): void {
-  goToSection('logs');
-  document.querySelector<HTMLElement>('#logs input')?.focus();
 }

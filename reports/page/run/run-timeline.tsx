@@ -4,7 +4,7 @@ import { toLanes } from '../../drawing/timeline-lanes.ts';
 import { OperationCharts } from '../charts/operation-charts.tsx';
 import { Timeline } from '../charts/timeline.tsx';
 import type { Run } from '../open-run.ts';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { ZoomButtons } from '../time/zoom-buttons.tsx';
 
 /** The nodes and their faults, above the throughput and latency of the clients. */
@@ -12,8 +12,7 @@ export function RunTimeline(run: Run): JSX.Element {
   const { report, keyOperations, view } = run;
   const lanes = useMemo(() => toLanes({ ...report, operations: keyOperations }), [report]);
   return (
-    <Section id="timeline" title="Timeline" tools={<ZoomButtons view={view} />}>
-      <div class="card">
+    <Card id="timeline" title="Timeline" tools={<ZoomButtons view={view} />}>
         <Timeline
           view={view}
           lanes={lanes}
@@ -21,7 +20,6 @@ export function RunTimeline(run: Run): JSX.Element {
           violationUs={report.firstViolation?.atUs}
         />
         <OperationCharts {...run} />
-      </div>
-    </Section>
+    </Card>
   );
 }

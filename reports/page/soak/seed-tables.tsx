@@ -2,12 +2,14 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
-import type { PageCase, PageSeed, SoakPageData } from '../../model/soak-page.ts';
+import type { PageCase, PageSeed, RunningSeed, SoakPageData } from '../../model/soak-page.ts';
 import { hasWords } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
+import { useObserved } from '../parts/observable.ts';
+import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { SearchField } from '../parts/search-field.tsx';
-import { Section } from '../parts/section.tsx';
+import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { VerdictFilter } from '../parts/verdict-filter.tsx';
 
@@ -16,9 +18,9 @@ const ROWS_SHOWN = 200;
 
 export function Cases({ cases }: SoakPageData): JSX.Element {
   return (
-    <Section id="cases" title="Cases">
+    <Card id="cases" title="Cases">
       <Table class="stack" columns={CASE_COLUMNS} rows={cases} />
-    </Section>
+    </Card>
   );
 }
 
@@ -41,7 +43,7 @@ export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Ele
     ({ report: _, ...seed }) =>
       seed.verdict === (verdict ?? seed.verdict) && hasWords(Object.values(seed).join(' '), words),
   );
-  const shown = matching.slice(0, ROWS_SHOWN);
+  const shown = useObserved(IS_PRINTING) ? matching : matching.slice(0, ROWS_SHOWN);
   const tools = (
     <>
       <VerdictFilter results={finished} chosen={verdict} onChoose={setVerdict} />
@@ -50,8 +52,8 @@ export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Ele
   );
   const hint = `${count(shown.length)} of ${count(finished.length + seedsOmitted)} shown`;
   return (
-    <Section id="finished" title="Seeds" hint={hint} tools={tools}>
-      <ScrollBox label="Finished seeds" class="framed">
+    <Card id="finished" title="Seeds" hint={hint} tools={tools}>
+      <ScrollBox label="Finished seeds">
         <Table class="stack" columns={SEED_COLUMNS} rows={shown} />
       </ScrollBox>
       {seedsOmitted > 0 && (
@@ -59,7 +61,7 @@ export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Ele
           The filter leaves out {counted(seedsOmitted, 'more seed')} of ledger.ndjson.
         </p>
       )}
-    </Section>
+    </Card>
   );
 }
 
@@ -74,3 +76,25 @@ const SEED_COLUMNS: Columns<PageSeed> = [
     ({ cause, nemeses }) => [cause, <div class="soft">{nemeses || 'no nemesis'}</div>],
   ],
 ];
+
+export function RunningSeeds({ seeds }: { readonly seeds: readonly RunningSeed[] }): JSX.Element {
+  return (
+    <Card id="seeds" title="Running seeds">
+      <Table class="stack" columns={RUNNING_COLUMNS} rows={seeds} />
+    </Card>
+  );
+}
+
+const RUNNING_COLUMNS: Columns<RunningSeed> = [
+  ['seed', 'num', ({ seed }) => seed],
+  ['progress', 'tight', ({ seed, part }) => <progress aria-label={`seed ${seed}`} value={part} />],
+  ['virtual time', 'tight', ({ position }) => position],
+  ['quota breaches', 'tight', ({ breaches }) => breaches],
+  [
+    'violations',
+    'wide',
+    ({ violations }) =>
+      violations.length === 0 ? 'none' : violations.map((one) => <p class="invalid">{one}</p>),
+  ],
+];
+

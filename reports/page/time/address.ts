@@ -1,16 +1,16 @@
 /** Keeps the page's address and its view in step, so that the address is a link to the moment. */
 import { formatPlace, parsePlace } from '../../html/moment-link.ts';
-import { CURRENT_SECTION, goToSection } from '../parts/sections.ts';
+import { CURRENT_TAB, DESTINATION } from '../parts/tabs.ts';
 import type { View } from './view.ts';
 
 /** Browsers limit how often a page may change its address. */
 const WRITE_DELAY_MS = 300;
 
-/** A link to the current section, cursor and time range. */
+/** A link to the current tab, cursor and time range. */
 export function linkTo({ cursor, range, whole }: View): string {
   const { fromUs, toUs } = range.value;
   const isZoomed = fromUs > whole.fromUs || toUs < whole.toUs;
-  const place = { section: CURRENT_SECTION.value, moment: cursor.value };
+  const place = { section: DESTINATION.value?.id ?? CURRENT_TAB.value, moment: cursor.value };
   const fragment = formatPlace({ ...place, range: isZoomed ? range.value : undefined });
   return location.href.replace(/#.*/, '') + fragment;
 }
@@ -18,11 +18,9 @@ export function linkTo({ cursor, range, whole }: View): string {
 /** Applies the address to the view now, and each to the other whenever it changes. */
 export function followAddress(view: View): void {
   const read = (): void => {
-    const { section, moment, range } = parsePlace(location.hash);
+    const { moment, range } = parsePlace(location.hash);
     if (moment !== undefined || range !== undefined) view.show(range ?? view.whole);
     if (moment !== undefined) view.moveTo(moment.atUs, moment.event);
-    // The charts above the section get their height in the next frame.
-    if (section !== undefined) requestAnimationFrame(() => goToSection(section));
   };
   let timer: number | undefined;
   const write = (): void => {
@@ -34,6 +32,7 @@ export function followAddress(view: View): void {
     read();
     write();
   });
+  DESTINATION.listen(write);
   view.cursor.listen(write);
   view.range.listen(write);
 }

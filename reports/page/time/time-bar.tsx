@@ -30,7 +30,7 @@ const STEPS: Readonly<Record<string, number>> = {
   End: Infinity,
 };
 
-/** The whole run as a slider for the time cursor. It stays visible while the page scrolls. */
+/** The whole run as a slider for the time cursor. It stays visible in every tab. */
 export function TimeBar({ view, report, load, children }: TimeBarProps): JSX.Element {
   const atUs = useObserved(view.cursor)?.atUs;
   const range = useObserved(view.range);

@@ -1,0 +1,31 @@
+/** The ledger's verifications, each with the way in which it ended. */
+import type { VerificationUsage } from '../model/real-cluster.ts';
+import type { RunReport } from '../model/run-report.ts';
+import { panickedStatement } from '../wording/panics.ts';
+
+export type VerificationEnding = 'completed' | 'spilled' | 'panicked' | 'cancelled' | 'interrupted';
+
+export interface DrawnVerification extends Omit<VerificationUsage, 'ending'> {
+  /** Several if the report does not tell them apart; the worst is the first. */
+  readonly endings: readonly [VerificationEnding, ...VerificationEnding[]];
+}
+
+const ERRORS = ['panicked', 'cancelled', 'interrupted'] as const;
+
+/**
+ * A report records every error of a verification as `cancelled`. Its counters say which kinds of
+ * error there were.
+ */
+export function drawnVerifications(
+  report: Pick<RunReport, 'summary' | 'headline' | 'memory' | 'realCluster' | 'verificationUsage'>,
+): DrawnVerification[] {
+  const { coverage } = report.summary;
+  const breaches = coverage?.verificationBreaches ?? coverage?.breaches;
+  const [worst = 'cancelled', ...others] = ERRORS.filter((ending) => breaches?.[ending]);
+  const panickedAtUs = panickedStatement(report)?.beganUs;
+  const usages = report.realCluster?.verifications ?? report.verificationUsage ?? [];
+  return usages.map(({ ending, ...usage }) => {
+    if (ending !== 'cancelled') return { ...usage, endings: [ending] };
+    return { ...usage, endings: usage.atUs === panickedAtUs ? ['panicked'] : [worst, ...others] };
+  });
+}

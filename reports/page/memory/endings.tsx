@@ -1,0 +1,66 @@
+/** The ways in which a statement under a quota can end. Every page draws them in these looks. */
+import type { JSX } from 'preact';
+import { count, counted } from '../../../base/counted.ts';
+import type { BreachCounts } from '../../../checker/quota/breach-counts.ts';
+import type { VerificationEnding } from '../../drawing/verifications.ts';
+import { Card } from '../parts/card.tsx';
+
+export interface Look {
+  /** Its entry in a legend. */
+  readonly name: string;
+  /** Custom property of the style sheet. */
+  readonly colour: string;
+  readonly symbol: string;
+}
+
+export const ENDINGS: Readonly<Record<VerificationEnding, Look>> = {
+  completed: { name: 'completed in memory', colour: '--fits', symbol: '●' },
+  spilled: { name: 'spilled to disk', colour: '--spill', symbol: '▼' },
+  cancelled: { name: 'cancelled', colour: '--cancel', symbol: '■' },
+  interrupted: { name: 'ended by a fault or KILL', colour: '--fault', symbol: '◆' },
+  panicked: { name: 'panicked', colour: '--mark', symbol: '✹' },
+};
+
+/** A name after the symbol of its look. */
+export function Marked({ name, colour, symbol }: Look): JSX.Element {
+  return (
+    <span class="action" data-symbol={symbol} style={{ '--symbol': `var(${colour})` }}>
+      {name}
+    </span>
+  );
+}
+
+/** The share of each ending among the quota breaches of a run. */
+export function BreachEndings({ breaches }: { readonly breaches: BreachCounts }): JSX.Element {
+  const { total, spilled, cancelled, panicked, interrupted } = breaches;
+  const rest = total - spilled - cancelled - panicked - (interrupted ?? 0);
+  // Without a count of interruptions, the rest is not known to have completed.
+  const other = { ...ENDINGS.completed, name: 'throttled, logged or ended by a fault' };
+  const parts = [
+    [interrupted === undefined ? other : ENDINGS.completed, rest],
+    [ENDINGS.spilled, spilled],
+    [ENDINGS.cancelled, cancelled],
+    [ENDINGS.interrupted, interrupted ?? 0],
+    [ENDINGS.panicked, panicked],
+  ] as const;
+  const occurred = parts.filter(([, times]) => times > 0);
+  return (
+    <Card id="endings" title={`How ${total > 1 ? 'all ' : ''}${counted(total, 'breach')} ended`}>
+      <div class="shares" aria-hidden="true">
+        {occurred.map(([{ colour }, times]) => (
+          <i style={{ flexGrow: times, background: `var(${colour})` }} />
+        ))}
+      </div>
+      <dl class="counts">
+        {occurred.map(([look, times]) => (
+          <div>
+            <dt>
+              <Marked {...look} />
+            </dt>
+            <dd>{count(times)}</dd>
+          </div>
+        ))}
+      </dl>
+    </Card>
+  );
+}

@@ -1,0 +1,80 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { parsePlace } from '../../html/moment-link.ts';
+import { Masthead, type MastheadProps } from './masthead.tsx';
+import { useObserved } from './observable.ts';
+import { Panel } from './panel.tsx';
+import { IS_PRINTING, unfoldForPrinting } from './printing.ts';
+import type { Shortcut } from './shortcuts.tsx';
+import { CURRENT_TAB, DESTINATION, goTo, reveal, type Tab } from './tabs.ts';
+
+interface ShellProps extends Omit<MastheadProps, 'shortcuts'> {
+  /** The first answers the question of the page. `false` stands for a tab that is left out. */
+  readonly tabs: readonly (Tab | false)[];
+  /** Keys of this page, in addition to those of all pages. */
+  readonly shortcuts?: readonly Shortcut[];
+  /** Beside the tabs. */
+  readonly toolbar?: ComponentChildren;
+  /** Above the content of every tab. */
+  readonly notice?: ComponentChildren;
+}
+
+/** The frame of every page: its verdict in a sentence, and its tabs. */
+export function Shell(props: ShellProps): JSX.Element {
+  const { shortcuts = [], toolbar, notice } = props;
+  const tabs = props.tabs.filter((tab) => tab !== false);
+  const destination = useObserved(DESTINATION);
+  const isPrinting = useObserved(IS_PRINTING);
+  const wanted = destination?.id ?? '';
+  const current =
+    tabs.find(({ id }) => id === wanted) ??
+    tabs.find(({ sections }) => sections?.includes(wanted)) ??
+    (tabs[0] as Tab);
+  // A tab that was open stays drawn, so that it keeps its filters and its results.
+  const opened = useRef(new Set<string>()).current.add(current.id);
+  useLayoutEffect(() => {
+    CURRENT_TAB.set(current.id);
+    if (destination !== undefined) reveal(destination);
+  }, [destination]);
+  useLayoutEffect(() => (isPrinting ? unfoldForPrinting() : undefined), [isPrinting]);
+  const step = (by: number) => (): void => goTo((tabs[tabs.indexOf(current) + by] ?? current).id);
+  const keys: Shortcut[] = [...shortcuts, [']', 'Next tab', step(1)], ['[', 'Previous tab', step(-1)]];
+  return (
+    <>
+      <Masthead {...props} shortcuts={keys} />
+      <nav aria-label="Tabs">
+        <div class="tabs">{tabs.map((tab) => linkTo(tab, tab === current))}</div>
+        {toolbar}
+      </nav>
+      <main>
+        {notice}
+        {tabs
+          .filter(({ id }) => isPrinting || opened.has(id))
+          .map((tab) => (
+            <Panel key={tab.id} tab={tab} isShown={isPrinting || tab === current} />
+          ))}
+      </main>
+    </>
+  );
+}
+
+function linkTo({ id, label }: Tab, isCurrent: boolean): JSX.Element {
+  const open = (event: MouseEvent): void => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    goTo(id);
+  };
+  return (
+    <a key={id} href={`#${id}`} aria-current={isCurrent ? 'page' : undefined} onClick={open}>
+      {label}
+    </a>
+  );
+}
+
+function followFragment(): void {
+  const { section } = parsePlace(location.hash);
+  DESTINATION.set(section === undefined ? undefined : { id: section });
+}
+
+followFragment();
+addEventListener('hashchange', followFragment);

@@ -1,0 +1,87 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { span } from '../../../base/virtual-time.ts';
+import { busiest } from '../../drawing/page-data.ts';
+import { drawnVerifications } from '../../drawing/verifications.ts';
+import { tileRows } from '../../summary/result-tiles.ts';
+import { rowsOfRun } from '../../summary/run-rows.ts';
+import { Chart } from '../charts/chart.tsx';
+import { throughputChart } from '../charts/operation-charts.tsx';
+import { CoverageMatrix } from '../findings/coverage-matrix.tsx';
+import { BreachEndings } from '../memory/endings.tsx';
+import { verificationChart } from '../memory/memory-charts.ts';
+import type { Run } from '../open-run.ts';
+import { Card } from '../parts/card.tsx';
+import { CopyableCommand } from '../parts/copyable-command.tsx';
+import { Remarks } from '../parts/result-rows.tsx';
+import { ResultTiles } from '../parts/tiles.tsx';
+import { Findings } from './findings.tsx';
+import { Notes } from './notes.tsx';
+
+const HEIGHT = 290;
+
+/** The first tab of a run without a failure: its tiles, one chart, and what it did not test. */
+export function Overview(run: Run): JSX.Element {
+  const { report } = run;
+  const { summary, contract, commands } = report;
+  const { tiles, remarks } = tileRows(rowsOfRun(report), summary.counters);
+  const { breaches } = summary.coverage ?? {};
+  const [next] = commands;
+  return (
+    <>
+      <ResultTiles tiles={tiles} />
+      <Notes {...run} />
+      <Findings {...run} />
+      <div class="columns">
+        <div>
+          {contract && leadsWithCoverage(report) ? (
+            <CoverageMatrix {...contract} lengthUs={summary.simulatedSeconds * SECOND_US} />
+          ) : (
+            <MainChart {...run} />
+          )}
+          {next && (
+            <Card id="next" title={next.purpose}>
+              <CopyableCommand command={next.command} purpose="the next command" />
+            </Card>
+          )}
+        </div>
+        <div>
+          {breaches !== undefined && breaches.total > 0 && <BreachEndings breaches={breaches} />}
+          <Remarks rows={remarks} />
+        </div>
+      </div>
+    </>
+  );
+}
+
+/** In the ledger the search is one client of many, so its matrix is not the main picture. */
+export function leadsWithCoverage({ summary, contract }: Run['report']): boolean {
+  const isLedger = summary.coverage?.verificationBreaches !== undefined;
+  return !isLedger && (contract?.matrix.length ?? 0) > 0;
+}
+
+/** The ledger's verifications against their quota, or else the throughput. */
+function MainChart({ report, operations, view }: Run): JSX.Element | null {
+  const [title, spec] = useMemo(() => {
+    const memory = verificationChart(drawnVerifications(report));
+    if (memory !== undefined) return [describeGrowth(report), memory] as const;
+    const series = operations[busiest(operations, report.phases)];
+    return ['Throughput', series && throughputChart(series, report.phases)] as const;
+  }, [report]);
+  const sized = useMemo(() => spec && { ...spec, height: HEIGHT }, [spec]);
+  if (sized === undefined) return null;
+  return (
+    <Card id="main-chart" title={title}>
+      <Chart spec={sized} report={report} view={view} />
+    </Card>
+  );
+}
+
+function describeGrowth({ remarks, summary }: Run['report']): string {
+  const subject = 'The query that sums all balances';
+  const atUs = remarks?.outgrownAtUs;
+  if (atUs !== undefined) return `${subject} outgrew its quota after ${span(atUs)}`;
+  const hasFitted = summary.coverage?.verificationBreaches?.total === 0;
+  return hasFitted ? `${subject} stayed within its quota` : subject;
+}

@@ -1,0 +1,100 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import { standingOf } from '../../summary/standing.ts';
+import { CoverageMatrix } from '../findings/coverage-matrix.tsx';
+import { hasMemorySection, Memory } from '../memory/memory.tsx';
+import type { Run } from '../open-run.ts';
+import type { Tab } from '../parts/tabs.ts';
+import { Checks } from './checks.tsx';
+import { Details } from './details.tsx';
+import { Errors } from './errors.tsx';
+import { Failure, leadsWithFindings } from './failure.tsx';
+import { Faults } from './faults.tsx';
+import { Findings } from './findings.tsx';
+import { Money } from './ledger-progress.tsx';
+import { Logs } from './logs.tsx';
+import { leadsWithCoverage, Overview } from './overview.tsx';
+import { hasClusterSection, RealCluster } from './real-cluster.tsx';
+import { hasRecoverySection, Recovery } from './recovery.tsx';
+import { Reproduce } from './reproduce.tsx';
+import { hasResourcesSection, leadsWithResources, Resources } from './resources.tsx';
+import { RunTimeline } from './run-timeline.tsx';
+import { Workspace } from './workspace.tsx';
+
+/** The tabs of a run. A link to a section that no tab lists leads to the first. */
+export function tabsOf(run: Run): (Tab | false)[] {
+  const { report, ledger, log } = run;
+  const { contract, summary } = report;
+  const isFailure = standingOf(report).isFinding || summary.verdict === 'invalid';
+  const findings = isFailure && !leadsWithFindings(report) ? (contract?.findings ?? []) : [];
+  const hasCoverage = (contract?.matrix.length ?? 0) > 0 && (isFailure || !leadsWithCoverage(report));
+  const hasResources = hasResourcesSection(report) && !(isFailure && leadsWithResources(report));
+  return [
+    {
+      id: 'summary',
+      label: 'Summary',
+      draw: () => (isFailure ? <Failure {...run} /> : <Overview {...run} />),
+    },
+    findings.length > 0 && {
+      id: 'findings',
+      label: 'Findings',
+      sections: findings.map(({ name }) => name),
+      draw: () => <Findings {...run} />,
+    },
+    {
+      id: 'timeline',
+      label: 'Timeline',
+      sections: ['money'],
+      draw: () => (
+        <Workspace run={run} tab="timeline">
+          <RunTimeline {...run} />
+          {ledger && <Money {...run} ledger={ledger} />}
+        </Workspace>
+      ),
+    },
+    {
+      id: 'faults',
+      label: 'Faults',
+      sections: ['downtime', 'errors'],
+      draw: () => [
+        hasRecoverySection(report) && <Recovery {...run} />,
+        <Faults {...run} />,
+        <Errors {...run} />,
+      ],
+    },
+    (hasMemorySection(report) || hasCoverage) && {
+      id: 'memory',
+      label: 'Memory',
+      sections: hasCoverage ? ['coverage'] : [],
+      draw: () => [
+        hasMemorySection(report) && (
+          <Workspace run={run} tab="memory">
+            <Memory {...run} />
+          </Workspace>
+        ),
+        contract && hasCoverage && (
+          <CoverageMatrix {...contract} lengthUs={summary.simulatedSeconds * SECOND_US} />
+        ),
+      ],
+    },
+    (hasClusterSection(report) || hasResources) && {
+      id: 'cluster',
+      label: 'Cluster',
+      sections: hasResources ? ['resources'] : [],
+      draw: () => (
+        <Workspace run={run} tab="cluster">
+          {hasClusterSection(report) && <RealCluster {...run} />}
+          {hasResources && <Resources {...run} />}
+        </Workspace>
+      ),
+    },
+    log.logs.length > 0 && { id: 'logs', label: 'Logs', draw: () => <Logs {...run} /> },
+    { id: 'checks', label: 'Checks', draw: () => <Checks {...run} hasRows={!isFailure} /> },
+    {
+      id: 'reproduce',
+      label: 'Reproduce',
+      sections: ['smallest', 'rerun'],
+      draw: () => <Reproduce {...run} />,
+    },
+    { id: 'details', label: 'Details', sections: ['files'], draw: () => <Details {...run} /> },
+  ];
+}

@@ -1,0 +1,109 @@
+import type { JSX } from 'preact';
+import { counted } from '../../../base/counted.ts';
+import { byWorsening, formatFigure, looksWorse } from '../../comparison/comparison-words.ts';
+import { describeTrend, describeWorseFigure } from '../../comparison/trend-words.ts';
+import type { IndexedSoak, NightlyTrend, TrendNight } from '../../model/store-index.ts';
+import { jobOf } from '../../store-index/night-grid.ts';
+import { asSentence } from '../../wording/wording.ts';
+import { Card } from '../parts/card.tsx';
+import { Tile } from '../parts/tiles.tsx';
+import { describeNight, Sparkline } from './sparkline.tsx';
+
+interface TrendsProps {
+  readonly trends: readonly NightlyTrend[];
+  readonly soaks: readonly IndexedSoak[];
+}
+
+/** The figures that the first screen has room for. */
+const CHANGES_SHOWN = 4;
+
+/** A small chart of each figure over the nights, and the nights that are clearly worse. */
+export function Trends(props: TrendsProps): JSX.Element {
+  const titles = titlesOf(props);
+  return (
+    <div id="trends">
+      <p class="soft">
+        Scales begin at zero. A red band is an invalid night, and ▲ a figure that is clearly worse.
+      </p>
+      {props.trends.map((trend, at) => trendOf(trend, titles[at] ?? '', props.soaks))}
+    </div>
+  );
+}
+
+/** The figures that were worse on the last night, then those that only look so. */
+export function ChangedFigures(props: TrendsProps & { readonly lastNight: readonly string[] }): JSX.Element | null {
+  const { trends, soaks, lastNight } = props;
+  if (trends.length === 0 || lastNight.length === 0) return null;
+  const titles = titlesOf(props);
+  const changes = trends.flatMap((trend, at) => {
+    const last = trend.nights.at(-1);
+    if (last === undefined || !lastNight.includes(last.name)) return [];
+    const figures = [...(last.worse?.figures ?? []), ...(last.undecided ?? []).filter(looksWorse)];
+    return figures.map((figure) => ({ figure, trend, title: titles[at] }));
+  });
+  if (changes.length === 0)
+    return <p class="footnote">Trend: {describeTrend(trends, lastNight)}.</p>;
+  const rank = ({ figure }: (typeof changes)[number]): number => Number(figure.result !== 'worse');
+  changes.sort((a, b) => rank(a) - rank(b) || byWorsening(a.figure, b.figure));
+  const tiles = changes.slice(0, CHANGES_SHOWN).map(({ figure, trend, title }) => {
+    const { name, a, b, unit, result } = figure;
+    const series = trend.figures.find((one) => one.name === name);
+    const isWorse = result === 'worse';
+    return (
+      <Tile label={asSentence(name)} value={formatFigure(b, unit)} verdict={isWorse ? 'invalid' : undefined}>
+        {isWorse ? 'worse' : 'too few samples to tell'}: was {formatFigure(a, unit)} in the {title}
+        {series && <Sparkline figure={series} nights={trend.nights} soaks={soaks} />}
+      </Tile>
+    );
+  });
+  return (
+    <div id="changed-figures">
+      <div class="tiles">{tiles}</div>
+      {changes.length > CHANGES_SHOWN && (
+        <p class="footnote">
+          The tab <a href="#trends">Trend</a> has {counted(changes.length - CHANGES_SHOWN, 'further figure')} like these.
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** Two loads of one job are told apart by the name of their latest soak. */
+function titlesOf({ trends, soaks }: TrendsProps): string[] {
+  const names = trends.map(({ nights }) => nights.at(-1)?.name);
+  const jobs = trends.map(({ title }, at) => {
+    const soak = soaks.find(({ name }) => name === names[at]);
+    return soak ? jobOf(soak) : `soak of ${title}`;
+  });
+  return jobs.map((job, at) =>
+    jobs.indexOf(job) === jobs.lastIndexOf(job) ? job : `${job} (${names[at]})`,
+  );
+}
+
+function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak[]): JSX.Element {
+  const { nights, figures } = trend;
+  const last = nights.at(-1);
+  const marked = nights.flatMap((night) => (night.worse ? { night, ...night.worse } : [])).reverse();
+  const extent = [nights[0], last].map((night?: TrendNight) => night && describeNight(night));
+  const charts = figures.map((figure) => (
+    <figure>
+      <figcaption>
+        {figure.name} <b>{formatFigure(figure.values.at(-1) ?? undefined, figure.unit)}</b>
+      </figcaption>
+      <Sparkline figure={figure} nights={nights} soaks={soaks} />
+    </figure>
+  ));
+  return (
+    <Card title={asSentence(title)} hint={counted(nights.length, 'night')}>
+      <p class="soft">From {extent.join(' to ')}</p>
+      {last && !last.worse && <p>The last night: {describeTrend([trend], [last.name])}.</p>}
+      {marked.map(({ night, link, figures: worse }) => (
+        <p class="worse-night">
+          <b class="invalid">▲ worse</b> on <a href={link}>{describeNight(night)}</a>:{' '}
+          {worse.map(describeWorseFigure).join('; ')}
+        </p>
+      ))}
+      <div class="small-charts">{charts}</div>
+    </Card>
+  );
+}

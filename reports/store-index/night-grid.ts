@@ -1,0 +1,90 @@
+/** The verdicts of a store by night and by job, for the top of its index. */
+import { groupBy } from '../../base/group-by.ts';
+import { span } from '../../base/virtual-time.ts';
+import { type VerdictKind, worst } from '../../checker/checker.ts';
+import { isSameNight } from '../failures/night.ts';
+import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
+
+type Result = IndexedRun | IndexedSoak;
+
+export interface GridNight {
+  /** The start of its first result, in ISO 8601. */
+  readonly startedAt: string;
+  /** Empty if it is unknown. */
+  readonly commit: string;
+  /** The worst of its results. */
+  readonly verdict: VerdictKind;
+}
+
+export interface GridRow {
+  readonly job: string;
+  /** The target of its latest result. */
+  readonly tested: string;
+  /** For each night, its result with the worst verdict; undefined if the job did not run. */
+  readonly cells: readonly (Result | undefined)[];
+}
+
+export interface NightGrid {
+  /** Oldest first. */
+  readonly nights: readonly GridNight[];
+  readonly rows: readonly GridRow[];
+}
+
+const NIGHTS_SHOWN = 30;
+
+export function nightGrid({ runs, soaks }: StoreIndex): NightGrid {
+  const results = [...soaks, ...runs.filter(({ soak }) => soak === '')];
+  const nights = byNight(results).slice(0, NIGHTS_SHOWN);
+  const rows = [...groupBy(nights.flat(), jobOf)].map(([job, [latest]]) => ({
+    job,
+    tested: latest.tested ?? '',
+    cells: nights.map((night) => worstOf(night.filter((one) => jobOf(one) === job))).reverse(),
+  }));
+  return { nights: nights.map(summarise).reverse(), rows };
+}
+
+/** Newest first. As in `latestOf`, the newest result of a night decides which others it has. */
+function byNight(results: readonly Result[]): [Result, ...Result[]][] {
+  const nights: [Result, ...Result[]][] = [];
+  for (const result of results.toSorted((a, b) => startOf(b) - startOf(a))) {
+    const night = nights.find(([newest]) => isSameNight(newest, result));
+    if (night === undefined) nights.push([result]);
+    else night.push(result);
+  }
+  return nights;
+}
+
+function startOf({ startedAt }: Result): number {
+  return Date.parse(startedAt);
+}
+
+function worstOf(results: readonly Result[]): Result | undefined {
+  const verdict = verdictOf(results);
+  return results.find((result) => result.verdict === verdict);
+}
+
+function verdictOf(results: readonly Result[]): VerdictKind {
+  return results.map(({ verdict }) => verdict).reduce(worst, 'valid');
+}
+
+function summarise(results: readonly Result[]): GridNight {
+  return {
+    startedAt: results.at(-1)?.startedAt ?? '',
+    commit: results.find(({ commit }) => commit)?.commit ?? '',
+    verdict: verdictOf(results),
+  };
+}
+
+/** `soak of ledger, runs of up to 6 h`. The length tells apart two soaks of one case. */
+export function jobOf(result: Result): string {
+  if (!('seeds' in result)) return `runs of ${result.case}`;
+  const length = result.runTimeUs === undefined ? '' : `, runs of up to ${span(result.runTimeUs)}`;
+  return `soak of ${result.case === 'all' ? 'all cases' : result.case}${length}`;
+}
+
+/** The last night before a time on which every result was valid. */
+export function lastValidNight({ nights }: NightGrid, before: string): GridNight | undefined {
+  // The last night that had begun by then is the one that contains the time.
+  const earlier = nights.filter(({ startedAt }) => Date.parse(startedAt) <= Date.parse(before));
+  return earlier.slice(0, -1).findLast(({ verdict }) => verdict === 'valid');
+}

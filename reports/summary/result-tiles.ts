@@ -1,0 +1,84 @@
+/** The rows of a run or a soak, reduced to the tiles with which its page opens. */
+import { count, counted } from '../../base/counted.ts';
+import type { VerdictKind } from '../../checker/checker.ts';
+import type { FaultCounters } from '../../checker/rows/faults.ts';
+import type { MemoryCounters } from '../../checker/rows/memory.ts';
+import type { MoneyCounters } from '../../checker/rows/money.ts';
+import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
+import type { ResultRow } from '../../checker/rows/run-check.ts';
+import type { ResultCounters } from '../model/result-counters.ts';
+
+export interface ResultTile {
+  /** That of its row. */
+  readonly name: string;
+  readonly value: string;
+  readonly verdict?: VerdictKind | undefined;
+  readonly note: string;
+}
+
+interface TileCounters {
+  readonly money?: MoneyCounters;
+  readonly memory?: MemoryCounters;
+  readonly faults?: FaultCounters;
+  readonly recovery?: RecoveryCounts;
+}
+
+export interface TiledRows {
+  readonly tiles: readonly ResultTile[];
+  /** The lines of the rows that no tile and no chart states. */
+  readonly remarks: readonly ResultRow[];
+}
+
+/** A tile has the verdict of its row. Unless that is valid, it also has the row's own words. */
+export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = {}): TiledRows {
+  const all = counters as TileCounters;
+  const tiles = rows.flatMap((row) => tileOf(row, all) ?? []);
+  const remarks = rows.flatMap(({ name, verdict, lines }): ResultRow[] => {
+    if (!tiles.some((tile) => tile.name === name))
+      return [{ name, lines, ...(verdict && { verdict }) }];
+    // The chart of the verifications shows how they have outgrown their quota.
+    const isCharted = name === 'memory' && Boolean(all.memory?.verification?.total);
+    return isCharted ? [] : [{ name, lines: lines.slice(1) }];
+  });
+  return { tiles, remarks: remarks.filter(({ lines }) => lines.length > 0) };
+}
+
+function tileOf(row: ResultRow, counters: TileCounters): ResultTile | undefined {
+  const { name, verdict, lines } = row;
+  const [line = ''] = lines;
+  const [value, note] = figuresOf(name, line, counters) ?? [];
+  if (value === undefined) return undefined;
+  if (verdict === 'invalid') return { name, verdict, value: 'Violated', note: line };
+  if (verdict === 'unknown') return { name, verdict, value: 'Undecided', note: line };
+  return { name, verdict, value, note: verdict === 'valid' ? (note ?? '') : besides(value, line) };
+}
+
+/** What a line says after the figure with which it may begin. */
+function besides(value: string, line: string): string {
+  const rest = line.toLowerCase().startsWith(value.toLowerCase()) ? line.slice(value.length) : line;
+  return rest.replace(/^; /, '');
+}
+
+function figuresOf(
+  name: string,
+  line: string,
+  { money, memory, faults, recovery }: TileCounters,
+): readonly [value: string, noteIfValid?: string] | undefined {
+  if (name === 'workload') return [line];
+  if (name === 'money' && money) {
+    const sums = `${counted(money.verifications, 'verification')} summed all balances`;
+    return [counted(money.transfers, 'transfer'), sums];
+  }
+  if (name === 'memory' && memory) {
+    const { total, duringFaults } = memory.breaches;
+    if (total === 0) return ['No quota breach'];
+    return [counted(total, 'quota breach'), `${count(duringFaults)} of them during a fault`];
+  }
+  if (name === 'faults' && faults)
+    return [faults.effective === 0 ? 'None' : `${count(faults.effective)} injected`];
+  if (name === 'recovery' && recovery) {
+    const times = counted(recovery.recovered, 'time');
+    return [times, 'throughput returned after the faults'];
+  }
+  return undefined;
+}

@@ -1,0 +1,29 @@
+/** The terms that a reader who knows databases, but not Wavetank, cannot be expected to know. */
+import { FAULT_KINDS } from '../../nemesis/faults/fault-kinds.ts';
+
+type Entry = readonly [term: string, meaning: string, usage?: RegExp];
+
+const GLOSSARY: readonly Entry[] = [
+  ['verification', 'the query that sums all balances of the ledger; the sum must be 0'],
+  ['quota breach', 'a statement exceeded its memory limit, and must spill or be cancelled'],
+  [
+    'quota probe',
+    'a client that repeats one query under falling quotas, to exceed them on purpose',
+    /\bquota.probe/i,
+  ],
+  ['rate-limit', 'TiDB reads with one worker fewer (a token), to slow the growth of memory'],
+  ['delegate', 'rate limiting has one worker left, so the next action takes over'],
+  ['nemesis', 'a generator of faults', /\bnemes[ie]s/i],
+  ['fault point', 'a rare but legal behaviour inside the simulated code, turned on for a time'],
+  ['clog', FAULT_KINDS.clog.summary],
+  ['skew', FAULT_KINDS.skew.summary, /(?<!write |read )\bskew\b/i],
+  ['strobe', FAULT_KINDS.strobe.summary],
+  ['shrunk', 'reduced to the smallest run that has the same failure'],
+];
+
+/** The terms that occur in a text, each with its meaning. */
+export function termsIn(text: string): (readonly [term: string, meaning: string])[] {
+  return GLOSSARY.filter(([term, , usage = new RegExp(`\\b${term}`, 'i')]) =>
+    usage.test(text),
+  ).map(([term, meaning]) => [term, meaning]);
+}
