@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { ReproductionPicture } from '../../reports/drawing/page-data.ts';
+import { drawnVerifications } from '../../reports/drawing/verifications.ts';
 import { renderReproductionHtml } from '../../reports/html/reproduction-html.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
-import { drawnVerifications } from '../../reports/drawing/verifications.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';

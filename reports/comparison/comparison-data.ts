@@ -1,7 +1,7 @@
 import { busiest, type PageSeries, toPageData } from '../drawing/page-data.ts';
+import { type DrawnVerification, drawnVerifications } from '../drawing/verifications.ts';
 import type { ResultComparison } from '../model/comparison.ts';
 import type { MemoryReport } from '../model/memory-report.ts';
-import { type DrawnVerification, drawnVerifications } from '../drawing/verifications.ts';
 import type { RunReport } from '../model/run-report.ts';
 
 export interface ComparisonPageData {

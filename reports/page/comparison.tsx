@@ -2,7 +2,12 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ComparisonPageData } from '../comparison/comparison-data.ts';
-import { describeComparison, describeFailureHarms, describeOthers, hasChanged } from '../comparison/comparison-words.ts';
+import {
+  describeComparison,
+  describeFailureHarms,
+  describeOthers,
+  hasChanged,
+} from '../comparison/comparison-words.ts';
 import type { ComparedFailure, ResultComparison, SetupDifference } from '../model/comparison.ts';
 import { asSentence, short } from '../wording/wording.ts';
 import { ComparedCharts, ComparedMemory, viewOf } from './comparison/compared-charts.tsx';

@@ -1,8 +1,8 @@
 /** The browser side of `wavetank quota`: the verdict, the sweep of each server, and its checks. */
 import type { JSX } from 'preact';
 import type { QuotaReport } from '../model/quota-sweep.ts';
-import { ESTIMATE_NOTICE, verdictLabel } from '../wording/quota-table.ts';
 import { formatMinute } from '../wording/dates.ts';
+import { ESTIMATE_NOTICE, verdictLabel } from '../wording/quota-table.ts';
 import { FindingCards } from './findings/finding-cards.tsx';
 import { Card } from './parts/card.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
@@ -49,7 +49,8 @@ function Summary({ targets, isEstimate }: QuotaReport): JSX.Element {
     <>
       <div class="notes">{isEstimate && <p id="estimate">{ESTIMATE_NOTICE}</p>}</div>
       {targets.map(
-        ({ findings = [], origin }) => origin && <FindingCards findings={findings} origin={origin} />,
+        ({ findings = [], origin }) =>
+          origin && <FindingCards findings={findings} origin={origin} />,
       )}
       {targets.map((target) => (
         <SweepCard target={target} range={range} isOnlyOne={targets.length === 1} />

@@ -23,7 +23,7 @@ const GLOSSARY: readonly Entry[] = [
 
 /** The terms that occur in a text, each with its meaning. */
 export function termsIn(text: string): (readonly [term: string, meaning: string])[] {
-  return GLOSSARY.filter(([term, , usage = new RegExp(`\\b${term}`, 'i')]) =>
-    usage.test(text),
-  ).map(([term, meaning]) => [term, meaning]);
+  return GLOSSARY.filter(([term, , usage = new RegExp(`\\b${term}`, 'i')]) => usage.test(text)).map(
+    ([term, meaning]) => [term, meaning],
+  );
 }

@@ -33,10 +33,7 @@ export function plotOptions(spec: ChartSpec, report: Backdrop, width: number): u
     cursor: { show: false },
     hooks: {
       drawClear: [(u) => drawFaults(u, report, spec.hasFaultBands === true)],
-      draw: [
-        (u) => drawMarks(u, spec.marks ?? []),
-        (u) => drawViolation(u, report),
-      ],
+      draw: [(u) => drawMarks(u, spec.marks ?? []), (u) => drawViolation(u, report)],
     },
   };
 }

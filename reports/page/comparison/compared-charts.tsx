@@ -20,7 +20,9 @@ const SIDES = ['A', 'B'] as const;
 
 function memoryChart(run: ChartedRun): ChartSpec | undefined {
   const { memory, verifications } = run;
-  return memory ? endingsChart(memory, verifications, endOf(run)) : verificationChart(verifications);
+  return memory
+    ? endingsChart(memory, verifications, endOf(run))
+    : verificationChart(verifications);
 }
 
 const CHARTS: readonly ((run: ChartedRun) => ChartSpec | undefined)[] = [
@@ -38,7 +40,8 @@ const MEMORY_HEIGHT = 190;
 /** The memory of A beside that of B, on one scale. */
 export function ComparedMemory({ runs, view }: ComparedChartsProps): JSX.Element | null {
   const specs = useMemo(
-    () => onOneScale(runs.map(memoryChart)).map((spec) => spec && { ...spec, height: MEMORY_HEIGHT }),
+    () =>
+      onOneScale(runs.map(memoryChart)).map((spec) => spec && { ...spec, height: MEMORY_HEIGHT }),
     [runs],
   );
   if (!specs.some(Boolean)) return null;
@@ -64,7 +67,7 @@ export function ComparedCharts({ runs, view }: ComparedChartsProps): JSX.Element
         ))}
       <div class="card">
         {lanes.map((own, at) => [
-<h3>The faults of {SIDES[at]}</h3>,
+          <h3>The faults of {SIDES[at]}</h3>,
           <Timeline
             view={view}
             lanes={own}
@@ -85,4 +88,3 @@ function onOneScale(specs: readonly (ChartSpec | undefined)[]): (ChartSpec | und
   const reach = Math.max(...specs.map((spec) => (spec ? highestOf(spec) : 0)));
   return specs.map((spec, at) => spec && { ...spec, name: `${SIDES[at]}: ${spec.name}`, reach });
 }
-

@@ -2,16 +2,16 @@ import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import {
   byWorsening,
-  isUndecided,
   describeChange,
   describeOthers,
   describeResult,
   formatFigure,
   hasChanged,
+  isUndecided,
 } from '../../comparison/comparison-words.ts';
 import type { ComparedFigure, FigureResult, ResultComparison } from '../../model/comparison.ts';
-import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Card } from '../parts/card.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 
 /** The figures that have changed. */

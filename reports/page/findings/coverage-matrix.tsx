@@ -4,10 +4,10 @@ import { groupBy } from '../../../base/group-by.ts';
 import type { MatrixCell } from '../../../checker/contract/coverage-matrix.ts';
 import type { ContractSummary } from '../../../checker/quota/run-contract.ts';
 import { describeGrowth, describeLastNew } from '../../wording/search-progress.ts';
-import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Card } from '../parts/card.tsx';
-import { goTo } from '../parts/tabs.ts';
+import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
+import { goTo } from '../parts/tabs.ts';
 
 type Row = readonly [operator: string, cells: readonly MatrixCell[]];
 

@@ -23,7 +23,12 @@ export function FindingCards({ findings: all, origin }: FindingsProps): JSX.Elem
         <FindingsTable findings={findings} all={all} origin={origin} />
       </div>,
       findings.map((finding) => (
-        <FindingCard key={finding.name} finding={finding} origin={origin} number={all.indexOf(finding) + 1} />
+        <FindingCard
+          key={finding.name}
+          finding={finding}
+          origin={origin}
+          number={all.indexOf(finding) + 1}
+        />
       )),
     ];
   const failing = all.filter(({ isExpected }) => !isExpected);
@@ -50,15 +55,10 @@ interface FindingCardProps {
 }
 
 function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element {
-  const { signature, name, count, rate, expected, observed, sql, knownDefect } =
-    finding;
+  const { signature, name, count, rate, expected, observed, sql, knownDefect } = finding;
   const { repeat, script, issue, program } = textsOf(finding, origin);
   const trigger = triggerOf(finding);
-  const hints = [
-    standingOf(finding),
-    counted(count, 'execution'),
-    rate && describeRate(finding),
-  ];
+  const hints = [standingOf(finding), counted(count, 'execution'), rate && describeRate(finding)];
   const tools = (
     <>
       {issue && <CopyButton label="Copy bug report" purpose={signature} text={() => issue} />}

@@ -6,8 +6,8 @@ import { describeKnown } from '../../bug-report/findings-text.ts';
 import { triggerOf } from '../../bug-report/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { goTo } from '../parts/tabs.ts';
 import { type Columns, Table } from '../parts/table.tsx';
+import { goTo } from '../parts/tabs.ts';
 
 export interface FindingsProps {
   readonly findings: readonly ContractFinding[];

@@ -2,11 +2,16 @@ import { groupBy } from '../../../base/group-by.ts';
 import { span } from '../../../base/virtual-time.ts';
 import { levelRows } from '../../drawing/downsample.ts';
 import { memoryGrowth } from '../../drawing/memory-growth.ts';
-import type { MemoryReport, QuotaAction } from '../../model/memory-report.ts';
 import type { DrawnVerification } from '../../drawing/verifications.ts';
+import type { MemoryReport, QuotaAction } from '../../model/memory-report.ts';
 import { PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
-import { type ChartLine, type ChartMarks, type ChartSpec, inColours } from '../charts/chart-spec.ts';
+import {
+  type ChartLine,
+  type ChartMarks,
+  type ChartSpec,
+  inColours,
+} from '../charts/chart-spec.ts';
 import { lookOf } from './actions.tsx';
 import { ENDINGS } from './endings.tsx';
 
@@ -20,7 +25,7 @@ export function bytesChart(memory: MemoryReport): ChartSpec {
   const { atUs, nodes } = levelRows(memory);
   const lines = inColours(nodes.map(({ node, values }) => ({ name: node, values })));
   const most = [...memory.levels, ...memory.actions].reduce((a, b) => Math.max(a, b.consumed), 0);
-  if (memory.quota <= most * FAR_ABOVE) 
+  if (memory.quota <= most * FAR_ABOVE)
     lines.push({ ...quotaLine(atUs, memory.quota), name: 'quota of one statement' });
   const marks = marksOf(memory.actions, ({ consumed }) => consumed);
   const name = `Memory of all statements of a node, peak per ${span(memory.levelUs)}`;
@@ -145,7 +150,9 @@ export function verificationChart(all: readonly DrawnVerification[]): ChartSpec 
   const quotaName = quotas.some(Boolean)
     ? 'quota'
     : `quota: ${lastQuota ? `${bytes(lastQuota)}, off the scale` : 'none'}`;
-  const kinds = groupBy(points, ({ endings }) => endings.map((one) => ENDINGS[one].name).join(' or '));
+  const kinds = groupBy(points, ({ endings }) =>
+    endings.map((one) => ENDINGS[one].name).join(' or '),
+  );
   return {
     name: 'Peak memory of each verification',
     kind: 'bytes',
@@ -153,7 +160,11 @@ export function verificationChart(all: readonly DrawnVerification[]): ChartSpec 
     stepped: true,
     hasFaultBands: true,
     lines: [{ name: quotaName, colour: '--ink', dashed: true, values: quotas }],
-    marks: [...kinds].map(([name, same]) => ({ ...ENDINGS[same[0].endings[0]], name, points: same })),
+    marks: [...kinds].map(([name, same]) => ({
+      ...ENDINGS[same[0].endings[0]],
+      name,
+      points: same,
+    })),
   };
 }
 

@@ -32,7 +32,10 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
   return (
     <article {...rest} class="failure">
       <div class="standing">
-        <Badge verdict={verdict} label={verdict === outcome ? counted(count, 'seed') : `${outcome} ×${count}`} />
+        <Badge
+          verdict={verdict}
+          label={verdict === outcome ? counted(count, 'seed') : `${outcome} ×${count}`}
+        />
         {novelty && <p class={novelty === NEW ? 'novelty invalid' : 'novelty soft'}>{novelty}</p>}
       </div>
       <div>

@@ -39,7 +39,9 @@ export function Masthead(props: MastheadProps): JSX.Element {
         <p>
           <b>Wavetank</b> / {trail.join(' / ')}
         </p>
-        <Shortcuts shortcuts={[...shortcuts, ['t', 'Switch between light and dark', switchTheme]]} />
+        <Shortcuts
+          shortcuts={[...shortcuts, ['t', 'Switch between light and dark', switchTheme]]}
+        />
         <button type="button" aria-pressed={isDark} onClick={switchTheme}>
           Dark
         </button>

@@ -10,6 +10,7 @@ export function Panel({ tab, isShown }: { tab: Tab; isShown: boolean }): JSX.Ele
   const content = useMemo(() => tab.draw(), [tab]);
   const [terms, setTerms] = useState<readonly Term[]>([]);
   // This effect runs after the first paint, when the drawings have their labels.
+  // biome-ignore lint/performance/useDomNodeTextContent: only visible text, with its word breaks.
   useEffect(() => setTerms(termsIn(box.current?.innerText ?? '')), []);
   return (
     <div class="panel" id={`tab-${tab.id}`} hidden={!isShown}>

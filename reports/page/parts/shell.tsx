@@ -38,7 +38,11 @@ export function Shell(props: ShellProps): JSX.Element {
   }, [destination]);
   useLayoutEffect(() => (isPrinting ? unfoldForPrinting() : undefined), [isPrinting]);
   const step = (by: number) => (): void => goTo((tabs[tabs.indexOf(current) + by] ?? current).id);
-  const keys: Shortcut[] = [...shortcuts, [']', 'Next tab', step(1)], ['[', 'Previous tab', step(-1)]];
+  const keys: Shortcut[] = [
+    ...shortcuts,
+    [']', 'Next tab', step(1)],
+    ['[', 'Previous tab', step(-1)],
+  ];
   return (
     <>
       <Masthead {...props} shortcuts={keys} />

@@ -61,7 +61,12 @@ export function QuotaChart(props: { steps: readonly Step[]; range: Range }): JSX
   return (
     <figure>
       <ScrollBox label="Chart of the sweep">
-        <svg role="img" viewBox={`0 0 ${width} ${height}`} width={width} style={{ minWidth: `${SMALLEST_SCALE * width}px` }}>
+        <svg
+          role="img"
+          viewBox={`0 0 ${width} ${height}`}
+          width={width}
+          style={{ minWidth: `${SMALLEST_SCALE * width}px` }}
+        >
           <title>
             Peak memory and disk usage under each quota. The tab Executions has the figures.
           </title>

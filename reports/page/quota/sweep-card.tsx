@@ -21,7 +21,8 @@ export function SweepCard({ target, range, isOnlyOne }: SweepCardProps): JSX.Ele
   const { version, server, verdict } = target;
   const rows = quotaRows([target]);
   const steps = rows.filter(({ remedy }) => remedy === undefined).flatMap(({ cells }) => cells);
-  const [answer = 'The query did not run.', ...others] = steps.length > 0 ? conclusionsOf(target) : [];
+  const [answer = 'The query did not run.', ...others] =
+    steps.length > 0 ? conclusionsOf(target) : [];
   const hint = !isOnlyOne && [<Badge verdict={verdict} />, ` ${version}, ${server}`];
   return (
     <Card title={answer} hint={hint}>

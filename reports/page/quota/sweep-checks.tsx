@@ -26,7 +26,11 @@ export function SweepChecks({ target, rules }: SweepChecksProps): JSX.Element {
   ];
   return (
     <Card title={`${version}, ${server}`}>
-      <Table class="stack" columns={columns} rows={checkGroups(checks).flatMap(({ rows }) => rows)} />
+      <Table
+        class="stack"
+        columns={columns}
+        rows={checkGroups(checks).flatMap(({ rows }) => rows)}
+      />
       {notExamined.length > 0 && (
         <ul>
           {notExamined.map((text) => (

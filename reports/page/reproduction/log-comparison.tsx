@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import type { Reproduction } from '../../model/reproduction.ts';
 import { formatLineRun, logNotes, logTable } from '../../wording/reproduction-outcome.ts';
-import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Card } from '../parts/card.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Table, textColumns } from '../parts/table.tsx';
 
 /** The log of each run's worst statement next to the log in the issue, one message per row. */

@@ -3,14 +3,14 @@ import { counted } from '../../../base/counted.ts';
 import type { RuleCounts } from '../../../rules/collector.ts';
 import { checkCounts, examinedBy } from '../../summary/check-counts.ts';
 import { type CheckRow, checkGroups } from '../../summary/check-groups.ts';
-import { rowsOfRun } from '../../summary/run-rows.ts';
-import { ResultRows } from '../parts/result-rows.tsx';
 import { describeCounts } from '../../summary/rule-counts.ts';
+import { rowsOfRun } from '../../summary/run-rows.ts';
 import { describeExpected } from '../../wording/expected.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
+import { ResultRows } from '../parts/result-rows.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 
 /** Every check with its rule and the cases that it examined, and what no check covers. */
@@ -54,17 +54,17 @@ function checkTable(checks: Run['report']['checks'], run: Run): JSX.Element {
     </tbody>
   ));
   return (
-      <table class="stack">
-        <thead>
-          <tr>
-            <th>result</th>
-            <th>check</th>
-            <th>rule and finding</th>
-            <th class="num">examined</th>
-          </tr>
-        </thead>
-        {groups}
-      </table>
+    <table class="stack">
+      <thead>
+        <tr>
+          <th>result</th>
+          <th>check</th>
+          <th>rule and finding</th>
+          <th class="num">examined</th>
+        </tr>
+      </thead>
+      {groups}
+    </table>
   );
 }
 

@@ -2,8 +2,8 @@ import type { JSX } from 'preact';
 import { count, counted } from '../../../base/counted.ts';
 import { short } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
-import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Card } from '../parts/card.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 

@@ -14,12 +14,12 @@ import {
   rowsAround,
 } from '../../wording/plan-outcome.ts';
 import type { Run } from '../open-run.ts';
+import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Card } from '../parts/card.tsx';
-import { goTo } from '../parts/tabs.ts';
 import { type Columns, Table } from '../parts/table.tsx';
+import { goTo } from '../parts/tabs.ts';
 import type { View } from '../time/view.ts';
 
 /** Rows shown initially. A day has hundreds of faults, and few of them matter. */

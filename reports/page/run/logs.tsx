@@ -7,12 +7,12 @@ import type { LogLine } from '../../model/run-report.ts';
 import { isRecoveredPanic, RECOVERED_PANIC } from '../../wording/recovered-panic.ts';
 import { hasWords } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
+import { Card } from '../parts/card.tsx';
 import { LogText } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { SearchField } from '../parts/search-field.tsx';
-import { Card } from '../parts/card.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 
 /** Only the lines near the cursor are rendered: a page of them, and a margin on each side. */
@@ -62,7 +62,9 @@ function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JS
   );
   const isPrinting = useObserved(IS_PRINTING);
   const from = isPrinting ? 0 : Math.max(0, anchor - (anchor % PAGE) - MARGIN);
-  const until = isPrinting ? lines.length : Math.max(anchor - (anchor % PAGE) + PAGE, current) + MARGIN;
+  const until = isPrinting
+    ? lines.length
+    : Math.max(anchor - (anchor % PAGE) + PAGE, current) + MARGIN;
   const rows = lines.slice(from, until).map((line, i) => (
     <div key={from + i} class={from + i >= anchor && from + i <= current ? 'line current' : 'line'}>
       <TimeLink view={view} atUs={line.atUs} />

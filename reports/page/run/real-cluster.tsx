@@ -23,14 +23,14 @@ export function RealCluster({ report, view }: Run): JSX.Element {
   }, [report]);
   return (
     <Card id="cluster" title="Cluster">
-        {clusterFacts(summary.servers).map(([name, text]) => (
-          <p key={name}>
-            <span class="soft">{name}:</span> {text}
-          </p>
-        ))}
-        {specs.map((spec) => (
-          <Chart key={spec.name} spec={spec} report={report} view={view} />
-        ))}
+      {clusterFacts(summary.servers).map(([name, text]) => (
+        <p key={name}>
+          <span class="soft">{name}:</span> {text}
+        </p>
+      ))}
+      {specs.map((spec) => (
+        <Chart key={spec.name} spec={spec} report={report} view={view} />
+      ))}
     </Card>
   );
 }

@@ -4,9 +4,9 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { LoadFigures, RecoveryPeriod } from '../../../checker/recovery/summary.ts';
 import type { Run } from '../open-run.ts';
+import { Card } from '../parts/card.tsx';
 import { DOWNTIME_HINT, DowntimeTable } from '../parts/downtime-table.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
-import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Run } from '../open-run.ts';
-import { CopyableCommand } from '../parts/copyable-command.tsx';
 import { Card } from '../parts/card.tsx';
+import { CopyableCommand } from '../parts/copyable-command.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { Rerun } from './rerun.tsx';
 import { Smallest } from './smallest.tsx';

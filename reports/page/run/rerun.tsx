@@ -55,9 +55,7 @@ export function Rerun({ report }: PageData): JSX.Element | null {
       {error !== '' && <p role="alert">The run could not be repeated here: {error}</p>}
       <fieldset disabled={running}>
         <legend>Planned faults; the last one before the failure is marked</legend>
-        <ScrollBox label="Planned faults">
-          {switches}
-        </ScrollBox>
+        <ScrollBox label="Planned faults">{switches}</ScrollBox>
       </fieldset>
       <ol>{outcomes.map((outcome) => resultOf(outcome, names, summary.hash))}</ol>
     </Card>

@@ -8,8 +8,8 @@ import { asSentence } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { type ChartSpec, inColours } from '../charts/chart-spec.ts';
 import type { Run } from '../open-run.ts';
-import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Card } from '../parts/card.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
 import { View } from '../time/view.ts';
 
 const TITLES: Readonly<Record<ServerResource, string>> = {
@@ -44,24 +44,24 @@ export function Resources({ report, view }: Run): JSX.Element {
   const whole = useMemo(() => new View(view.whole, view.cursor), [view]);
   return (
     <Card id="resources" title="Resources">
-        {growth.map((one, at) => (
-          <Growth key={at} growth={one} isOpen={at === 0 && leadsWithResources(report)} />
+      {growth.map((one, at) => (
+        <Growth key={at} growth={one} isOpen={at === 0 && leadsWithResources(report)} />
+      ))}
+      <div class="picker">
+        {[...kinds.keys()].map((kind) => (
+          <button
+            key={kind}
+            type="button"
+            aria-pressed={kind === chosen}
+            onClick={() => choose(kind)}
+          >
+            {kind}
+          </button>
         ))}
-        <div class="picker">
-          {[...kinds.keys()].map((kind) => (
-            <button
-              key={kind}
-              type="button"
-              aria-pressed={kind === chosen}
-              onClick={() => choose(kind)}
-            >
-              {kind}
-            </button>
-          ))}
-        </div>
-        {specs.map((spec) => (
-          <Chart key={spec.name} spec={spec} report={report} view={whole} />
-        ))}
+      </div>
+      {specs.map((spec) => (
+        <Chart key={spec.name} spec={spec} report={report} view={whole} />
+      ))}
     </Card>
   );
 }

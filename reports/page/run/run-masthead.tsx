@@ -34,7 +34,9 @@ export function mastheadOf({ report }: Run): Omit<MastheadProps, 'shortcuts'> {
 
 /** The sentence claims only what a row has shown. */
 function describeSuccess(report: Run['report']): string {
-  const passed = rowsOfRun(report).flatMap(({ name, verdict }) => (verdict === 'valid' ? name : []));
+  const passed = rowsOfRun(report).flatMap(({ name, verdict }) =>
+    verdict === 'valid' ? name : [],
+  );
   const money = passed.includes('money') ? 'money was conserved' : NO_VIOLATION;
   return passed.includes('memory') ? `${money}, and no quota breach caused a panic` : money;
 }

@@ -1,7 +1,7 @@
 import type { Moment } from '../../html/moment-link.ts';
 import { goToFailure, momentOf, type Run, rowAt } from '../open-run.ts';
-import { goTo } from '../parts/tabs.ts';
 import type { Shortcut } from '../parts/shortcuts.tsx';
+import { goTo } from '../parts/tabs.ts';
 
 /** The keys of a run's page. */
 export function shortcutsOf(run: Run): Shortcut[] {

@@ -26,7 +26,8 @@ export function tabsOf(run: Run): (Tab | false)[] {
   const { contract, summary } = report;
   const isFailure = standingOf(report).isFinding || summary.verdict === 'invalid';
   const findings = isFailure && !leadsWithFindings(report) ? (contract?.findings ?? []) : [];
-  const hasCoverage = (contract?.matrix.length ?? 0) > 0 && (isFailure || !leadsWithCoverage(report));
+  const hasCoverage =
+    (contract?.matrix.length ?? 0) > 0 && (isFailure || !leadsWithCoverage(report));
   const hasResources = hasResourcesSection(report) && !(isFailure && leadsWithResources(report));
   return [
     {

@@ -13,13 +13,13 @@ export function RunTimeline(run: Run): JSX.Element {
   const lanes = useMemo(() => toLanes({ ...report, operations: keyOperations }), [report]);
   return (
     <Card id="timeline" title="Timeline" tools={<ZoomButtons view={view} />}>
-        <Timeline
-          view={view}
-          lanes={lanes}
-          label="timeline of nodes and faults"
-          violationUs={report.firstViolation?.atUs}
-        />
-        <OperationCharts {...run} />
+      <Timeline
+        view={view}
+        lanes={lanes}
+        label="timeline of nodes and faults"
+        violationUs={report.firstViolation?.atUs}
+      />
+      <OperationCharts {...run} />
     </Card>
   );
 }

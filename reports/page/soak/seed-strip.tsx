@@ -11,7 +11,9 @@ const MOST_CELLS = 120;
 /** The verdicts of the seeds in their order. A cell that did not pass leads to its report. */
 export function SeedStrip({ finished, seedsOmitted, cause }: SoakPageData): JSX.Element {
   // Seeds are decimal numbers that may be too long for a `number`.
-  const seeds = finished.toSorted((a, b) => a.seed.length - b.seed.length || (a.seed < b.seed ? -1 : 1));
+  const seeds = finished.toSorted(
+    (a, b) => a.seed.length - b.seed.length || (a.seed < b.seed ? -1 : 1),
+  );
   const size = Math.max(1, Math.ceil(seeds.length / MOST_CELLS));
   const cells = Array.from({ length: Math.ceil(seeds.length / size) }, (_, at) =>
     cellOf(seeds.slice(at * size, (at + 1) * size)),
@@ -21,7 +23,11 @@ export function SeedStrip({ finished, seedsOmitted, cause }: SoakPageData): JSX.
     seedsOmitted > 0 && `${counted(seedsOmitted, 'more seed')} not drawn`,
   ];
   return (
-    <Card id="strip" title={asSentence(cause)} hint={seeds.length > 0 && hints.filter(Boolean).join('; ')}>
+    <Card
+      id="strip"
+      title={asSentence(cause)}
+      hint={seeds.length > 0 && hints.filter(Boolean).join('; ')}
+    >
       <div class="strip">{cells}</div>
     </Card>
   );

@@ -5,11 +5,11 @@ import { span } from '../../../base/virtual-time.ts';
 import type { PageCase, PageSeed, RunningSeed, SoakPageData } from '../../model/soak-page.ts';
 import { hasWords } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
+import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { SearchField } from '../parts/search-field.tsx';
-import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { VerdictFilter } from '../parts/verdict-filter.tsx';
 
@@ -97,4 +97,3 @@ const RUNNING_COLUMNS: Columns<RunningSeed> = [
       violations.length === 0 ? 'none' : violations.map((one) => <p class="invalid">{one}</p>),
   ],
 ];
-

@@ -17,7 +17,12 @@ export function SoakFailures(soak: SoakPageData): JSX.Element | null {
   return (
     <Card id="failures" title={counted(failures.length, 'failure')}>
       {failures.map((failure, at) => (
-        <FailureItem id={`failure-${at}`} failure={failure} earlierSoaks={earlierSoaks} links={links}>
+        <FailureItem
+          id={`failure-${at}`}
+          failure={failure}
+          earlierSoaks={earlierSoaks}
+          links={links}
+        >
           {detailsOf(soak, failure, at)}
           <Advice {...failure} subject={`failure ${at + 1}`} />
         </FailureItem>
@@ -39,7 +44,11 @@ export function SoakNotes({ leading, failures, notSeen }: SoakPageData): JSX.Ele
   return <div class="notes">{[...harms, ...gone]}</div>;
 }
 
-function detailsOf({ links, shrunkLinks }: SoakPageData, failure: FailureGroup, at: number): JSX.Element {
+function detailsOf(
+  { links, shrunkLinks }: SoakPageData,
+  failure: FailureGroup,
+  at: number,
+): JSX.Element {
   const { headline, seeds, smallest, also = [], notShrunk } = failure;
   const [first = '', ...others] = seeds;
   const evidence = headlineLines(headline);

@@ -16,22 +16,31 @@ import { FailureItem } from '../parts/failure-item.tsx';
 export function headlineOf({ harms, since, headline, verdict }: LatestResults): string {
   const worst = leadingHarms(harms).map(({ harm, isExpected }) => describeHarm(harm, isExpected));
   if (worst.length === 0) return headline;
-  return verdict === 'invalid' ? `${worst.join('; ')} since ${formatDay(since)}` : `${headline}; ${worst.join('; ')}`;
+  return verdict === 'invalid'
+    ? `${worst.join('; ')} since ${formatDay(since)}`
+    : `${headline}; ${worst.join('; ')}`;
 }
 
 /** The commits between which the last night's failure began. */
 export function contextOf({ verdict, since, failures }: LatestResults, grid: NightGrid): string {
   const last = grid.nights.at(-1);
   const at = (commit = ''): string => (commit === '' ? '' : `, at commit ${commit.slice(0, 8)}`);
-  if (verdict !== 'invalid') return `The last night began on ${formatMinute(since)}${at(last?.commit)}.`;
+  if (verdict !== 'invalid')
+    return `The last night began on ${formatMinute(since)}${at(last?.commit)}.`;
   const commit = failures[0]?.knownSince ? failures[0].knownSince.commit : last?.commit;
   const valid = lastValidNight(grid, since);
-  const before = valid ? ` The last valid night was ${formatDay(valid.startedAt)}${at(valid.commit)}.` : '';
+  const before = valid
+    ? ` The last valid night was ${formatDay(valid.startedAt)}${at(valid.commit)}.`
+    : '';
   return `First seen on ${formatMinute(since)}${at(commit)}.${before}`;
 }
 
 /** Each failure of the last night once, and its other results that did not pass. */
-export function LatestFailures({ failures, earlierSoaks, results }: LatestResults): JSX.Element | null {
+export function LatestFailures({
+  failures,
+  earlierSoaks,
+  results,
+}: LatestResults): JSX.Element | null {
   const soaks = results.filter((result) => 'seeds' in result);
   const others = results.filter(
     (result) => result.verdict !== 'valid' && !('seeds' in result && hasListedFailure(result)),

@@ -19,8 +19,14 @@ import { VerdictFilter } from '../parts/verdict-filter.tsx';
 export function Causes({ runs, soaks }: StorePageData): JSX.Element {
   const causes = causesOf(runs, soaks);
   return (
-    <Card id="causes" title="Failures by cause" hint={`${count(causes.length)} distinct, of all nights`}>
-      <ScrollBox label="Failures by cause"><Table class="stack" columns={CAUSE_COLUMNS} rows={causes} /></ScrollBox>
+    <Card
+      id="causes"
+      title="Failures by cause"
+      hint={`${count(causes.length)} distinct, of all nights`}
+    >
+      <ScrollBox label="Failures by cause">
+        <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
+      </ScrollBox>
     </Card>
   );
 }
@@ -42,7 +48,9 @@ export function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
       {unsaved > 0 && (
         <p class="soft">Soaks counted {counted(unsaved, 'more run')} without saving them.</p>
       )}
-      <ScrollBox label="Saved runs"><Table id="runs" class="stack" columns={RUN_COLUMNS} rows={shown} /></ScrollBox>
+      <ScrollBox label="Saved runs">
+        <Table id="runs" class="stack" columns={RUN_COLUMNS} rows={shown} />
+      </ScrollBox>
       {runsOmitted > 0 && <p class="soft">{count(runsOmitted)} older runs are not on this page.</p>}
     </Card>
   );
@@ -90,7 +98,8 @@ function causeCell({ sentence, smallest, latest, novelty }: Cause): JSX.Element 
   const cause = short(sentence);
   return (
     <>
-      {novelty && <b>{novelty}: </b>}{smallest ? linkTo(smallest, cause) : cause}
+      {novelty && <b>{novelty}: </b>}
+      {smallest ? linkTo(smallest, cause) : cause}
       {seeded(defects)}
     </>
   );
@@ -116,4 +125,3 @@ function trend({ daily }: Cause): JSX.Element {
     </svg>
   );
 }
-

@@ -20,7 +20,8 @@ export function Sparkline({ figure, nights, soaks }: SparklineProps): JSX.Elemen
   const step = WIDTH / nights.length;
   const invalid = soaks.filter(({ verdict }) => verdict === 'invalid').map((soak) => soak.name);
   const bands = nights.map(
-    (night, at) => invalid.includes(night.name) && <rect x={at * step} width={step} height={HEIGHT - MARGIN} />,
+    (night, at) =>
+      invalid.includes(night.name) && <rect x={at * step} width={step} height={HEIGHT - MARGIN} />,
   );
   const points = nights.flatMap((night, at) => {
     const value = values[at] ?? null;

@@ -31,7 +31,9 @@ export function Trends(props: TrendsProps): JSX.Element {
 }
 
 /** The figures that were worse on the last night, then those that only look so. */
-export function ChangedFigures(props: TrendsProps & { readonly lastNight: readonly string[] }): JSX.Element | null {
+export function ChangedFigures(
+  props: TrendsProps & { readonly lastNight: readonly string[] },
+): JSX.Element | null {
   const { trends, soaks, lastNight } = props;
   if (trends.length === 0 || lastNight.length === 0) return null;
   const titles = titlesOf(props);
@@ -50,7 +52,11 @@ export function ChangedFigures(props: TrendsProps & { readonly lastNight: readon
     const series = trend.figures.find((one) => one.name === name);
     const isWorse = result === 'worse';
     return (
-      <Tile label={asSentence(name)} value={formatFigure(b, unit)} verdict={isWorse ? 'invalid' : undefined}>
+      <Tile
+        label={asSentence(name)}
+        value={formatFigure(b, unit)}
+        verdict={isWorse ? 'invalid' : undefined}
+      >
         {isWorse ? 'worse' : 'too few samples to tell'}: was {formatFigure(a, unit)} in the {title}
         {series && <Sparkline figure={series} nights={trend.nights} soaks={soaks} />}
       </Tile>
@@ -61,7 +67,8 @@ export function ChangedFigures(props: TrendsProps & { readonly lastNight: readon
       <div class="tiles">{tiles}</div>
       {changes.length > CHANGES_SHOWN && (
         <p class="footnote">
-          The tab <a href="#trends">Trend</a> has {counted(changes.length - CHANGES_SHOWN, 'further figure')} like these.
+          The tab <a href="#trends">Trend</a> has{' '}
+          {counted(changes.length - CHANGES_SHOWN, 'further figure')} like these.
         </p>
       )}
     </div>
@@ -83,7 +90,9 @@ function titlesOf({ trends, soaks }: TrendsProps): string[] {
 function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak[]): JSX.Element {
   const { nights, figures } = trend;
   const last = nights.at(-1);
-  const marked = nights.flatMap((night) => (night.worse ? { night, ...night.worse } : [])).reverse();
+  const marked = nights
+    .flatMap((night) => (night.worse ? { night, ...night.worse } : []))
+    .reverse();
   const extent = [nights[0], last].map((night?: TrendNight) => night && describeNight(night));
   const charts = figures.map((figure) => (
     <figure>
