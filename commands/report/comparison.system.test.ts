@@ -7,6 +7,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { inEachTab, openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { measuredSeeds } from '../../testing/samples/sample-measured.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
@@ -42,15 +43,17 @@ test('the index marks a worse night, and links to its comparison', async () => {
   for (const look of LOOKS) {
     await withPage(async (page) => {
       await page.goto(pathToFileURL(join(out, 'index.html')).href);
+      expect(await page.locator('#changed-figures').textContent()).toContain('clearly worse');
+      await inEachTab(page, () => expectSound(page));
+      await openTab(page, 'Trend');
       const marked = page.locator('.worse-night').first();
       expect(await marked.textContent()).toContain('2026-11-03 (ledger-3, commit <img src');
       expect(await page.locator('.small-charts figure').count()).toBe(7);
       expect(await page.locator('.small-charts path').count()).toBe(2);
-      await expectSound(page);
       await marked.locator('a').click();
       expect(await page.locator('#cause').textContent()).toBe('From A to B: 1 figure is worse');
       expect(await page.locator('#setup').textContent()).toContain(`${HOSTILE}3`);
-      await expectSound(page);
+      await inEachTab(page, () => expectSound(page));
     }, look);
   }
 });
@@ -74,7 +77,7 @@ test('the run that a cancellation names ends with the comparison of the two', as
       expect(ofA).toMatch(/^A: Peak memory of each verification.*panic/s);
       expect(ofB).toMatch(/^B: Peak memory of each verification.*cancel/s);
       expect(ofB).not.toContain('panic');
-      await expectSound(page);
+      await inEachTab(page, () => expectSound(page));
     }, look);
   }
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
@@ -22,7 +23,7 @@ afterEach(() => {
 const night = (day: number, results: readonly SeedResult[]) => saveNight(out, day, results);
 const WRONG_TOTAL = SAMPLE_RESULTS.filter(({ seed }) => seed === '11');
 
-test('the page has the verdict, then the failures with their reports, then coverage', async () => {
+test('the page opens with a strip of seeds, and each failure once with its report', async () => {
   night(20, WRONG_TOTAL);
   const cause = '<img src=x> lost';
   const results = SAMPLE_RESULTS.map((one) => (one.seed === '10' ? { ...one, cause } : one));
@@ -30,32 +31,31 @@ test('the page has the verdict, then the failures with their reports, then cover
   await withPage(async (page) => {
     await page.goto(pathToFileURL(report.page ?? '').href);
     expect(await page.locator('#verdict').textContent()).toBe('✗ invalid');
-    expect(await page.locator('main h2').allTextContents()).toEqual([
-      'Failures',
-      'Cases',
-      'Seeds',
-      'Coverage',
-    ]);
-    expect(await page.locator('.context').textContent()).toContain('ledger on simulated TiDB');
-    expect(await page.locator('#changes .badge').allTextContents()).toEqual([
-      'new',
-      'known since 2026-11-20',
-      'new',
-    ]);
-    expect(await page.locator('#cases tbody').textContent()).toContain(
-      '3 invalid, 1 hung, 8 valid',
-    );
-    expect(await page.locator('.totals').isVisible()).toBe(false);
-    await page.getByLabel('Filter seeds').fill('acked');
-    await expect.poll(() => page.locator('#finished td.num').allTextContents()).toEqual(['10']);
     expect(await page.locator('h1').textContent()).toBe(
       'Lost data in seed 10; causes: 2 new, 1 known',
     );
+    expect(await page.locator('.context').textContent()).toContain('Simulated TiDB');
+    expect(await page.locator('.strip .cell').count()).toBe(12);
+    expect(await page.locator('.strip a.invalid').count()).toBe(3);
+    const novelties = await page.locator('.novelty').allInnerTexts();
+    expect(novelties).toEqual(['new', 'since 20 Nov', 'new']);
+    const [added, known] = await page.locator('.failure').allTextContents();
+    expect(known).toMatch(/^✗ 2 seeds.*ledger\.total-zero/);
+    expect(added).toContain(`✗ 1 seednew${cause}`);
+    expect((await page.locator('main').innerText()).split(cause)).toHaveLength(2);
+    await page.getByText('Evidence and seeds').nth(1).click();
     const other = page.getByRole('link', { name: '11', exact: true });
     expect(await other.getAttribute('href')).toMatch(/^runs\/11\/.*report.html$/);
-    const [added, known] = await page.locator('.failure').allTextContents();
-    expect(known).toContain('✗ invalid ×2 known since 2026-11-20 ledger.total-zero');
-    expect(added).toContain(`✗ invalid ×1 new ledger.acked-present${cause}`);
+
+    await openTab(page, 'Seeds');
+    expect(await page.locator('#cases tbody').textContent()).toContain(
+      '3 invalid, 1 hung, 8 valid',
+    );
+    await page.getByLabel('Filter seeds').fill('acked');
+    await expect.poll(() => page.locator('#finished td.num').allTextContents()).toEqual(['10']);
+    await openTab(page, 'Coverage');
+    expect(await page.locator('.totals').isVisible()).toBe(true);
+    await openTab(page, 'Summary');
     await page.getByRole('link', { name: 'Open the report of seed 9' }).click();
     await page.getByText('runs/9/ledger').waitFor();
   });

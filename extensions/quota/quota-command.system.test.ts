@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { withPage } from '../../testing/programs/browser.ts';
 import { startExistingMariaDb } from '../../testing/programs/existing-mariadb.ts';
+import { openTab } from '../../testing/programs/open-tab.ts';
 import { GROUPS, quotaCommand, SORT } from '../servers/testing/quota-command.ts';
 import { startHaproxy } from './testing/haproxy.ts';
 
@@ -28,6 +29,7 @@ test('each target has a column, and v5.5.0-nightly is invalid for its panic', as
     await page.goto(pathToFileURL(join(folder, /^report: (.*)/m.exec(stdout)?.[1] ?? '')).href);
     expect(await page.locator('#verdict').textContent()).toContain('invalid');
     expect(await page.locator('figure svg').count()).toBe(2);
+    await openTab(page, 'Query');
     expect(await page.locator('#query pre').textContent()).toBe(sql);
   });
 });

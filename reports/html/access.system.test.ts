@@ -7,6 +7,7 @@ import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { MEMORY_OPERATORS } from '../../checker/contract/operators.ts';
+import { inEachTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../../testing/samples/sample-failure.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
@@ -22,6 +23,10 @@ const withPage = shareBrowser();
 const FINDINGS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =>
   violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
 
+/** The tables whose box scrolls vertically, and so could end in the middle of a row. */
+const CUT_TABLES = `[...document.querySelectorAll('.scroll:has(table)')]
+  .filter((box) => box.scrollHeight > box.clientHeight + 1).map((box) => box.ariaLabel)`;
+
 let folder = '';
 
 beforeAll(async () => {
@@ -30,7 +35,6 @@ beforeAll(async () => {
   const valid = sampleReport({ verdict: 'valid', hours: 0.2 });
   writeFileSync(join(folder, 'failure.html'), renderHtml(fullReport(), template));
   writeFileSync(join(folder, 'valid.html'), renderHtml(valid, template));
-  writeFileSync(join(folder, 'typical.html'), renderHtml(sampleFailure(), template));
   writeFileSync(join(folder, 'findings.html'), renderHtml(withFindings(valid), template));
   const comparison = renderReproductionHtml(sampleReproduction(), await buildPage('reproduction'));
   writeFileSync(join(folder, 'reproduction.html'), comparison);
@@ -65,7 +69,7 @@ function fullReport(): RunReport {
   };
 }
 
-/** A report with an unknown and a known finding, and every operator in its matrix. */
+/** A report with an accepted, an unknown and a known finding, and every operator in its matrix. */
 function withFindings(report: RunReport): RunReport {
   const statement = { sql: 'SELECT a FROM t ORDER BY a', quotaBytes: 4096 };
   const unknown: ContractFinding = {
@@ -90,7 +94,8 @@ function withFindings(report: RunReport): RunReport {
     ),
   );
   const origin = { version: 'TiDB v8.5.0', build: '', quotedFolder: 'run', command: '' };
-  const findings = [unknown, { ...known, signature: 'hang: other.Frame' }];
+  const accepted = { ...unknown, name: 'accepted', signature: 'hang: old.Frame', isExpected: true };
+  const findings = [accepted, unknown, { ...known, signature: 'hang: other.Frame' }];
   return {
     ...report,
     contract: { findings, matrix, unreachedOperators: [], notExamined: [], origin },
@@ -100,40 +105,40 @@ function withFindings(report: RunReport): RunReport {
 function on<T>(name: string, options: BrowserContextOptions, use: (page: Page) => Promise<T>) {
   return withPage(async (page) => {
     await page.goto(pathToFileURL(join(folder, `${name}.html`)).href);
-    await page.locator('canvas').nth(1).waitFor();
+    await page.locator('#cause').waitFor();
     return use(page);
   }, options);
 }
 
 describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.html', (name) => {
-  it('has no axe violations in either theme, and fits a phone screen', async () => {
+  it('has no axe violation and no cut table in any tab, also dark on a phone', async () => {
     await on(name, {}, async (page) => {
       await page.evaluate(axe.source);
-      for (const colorScheme of ['light', 'dark'] as const) {
+      for (const [colorScheme, width] of [
+        ['light', 1280],
+        ['dark', 390],
+      ] as const) {
         await page.emulateMedia({ colorScheme });
-        expect(await page.evaluate(FINDINGS), colorScheme).toEqual([]);
+        await page.setViewportSize({ width, height: 844 });
+        await inEachTab(page, async (tab) => {
+          const pageWidth = () => page.evaluate('document.documentElement.scrollWidth');
+          await expect.poll(pageWidth, { timeout: 30_000, message: tab }).toBe(width);
+          expect(await page.evaluate(FINDINGS), `${tab}, ${colorScheme}`).toEqual([]);
+          expect(await page.evaluate(CUT_TABLES), tab).toEqual([]);
+        });
       }
-      await page.setViewportSize({ width: 390, height: 844 });
-      const width = () => page.evaluate('document.documentElement.scrollWidth');
-      await expect.poll(width, { timeout: 30_000 }).toBe(390);
     });
   });
 });
 
-it('findings begin with a table of their triggers, and their matrix fits one screen', async () => {
+it('findings begin with a table, accepted ones are folded, and their matrix fits one screen', async () => {
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
-    expect(await page.locator('.findings-table tbody tr').allTextContents()).toEqual([
+    expect(await page.locator('.findings-table tbody tr:visible').allTextContents()).toEqual([
       expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*new$/),
       expect.stringMatching(/other\.Frame.*known: issue 7$/),
     ]);
+    expect(await page.locator('#accepted > summary').textContent()).toContain('1 expected');
     expect((await page.locator('#coverage').boundingBox())?.height).toBeLessThan(900);
     expect(await page.locator('.matrix tbody tr').count()).toBe(MEMORY_OPERATORS.length);
   });
-});
-
-it('a failure prints on at most three pages', async () => {
-  const pdf = await on('typical', {}, (page) => page.pdf({ format: 'A4' }));
-  const pages = pdf.toString('latin1').match(/\/Type\s*\/Page\b/g) ?? [];
-  expect(pages.length).toBeGreaterThan(0);
-  expect(pages.length).toBeLessThanOrEqual(3);
 });

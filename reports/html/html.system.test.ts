@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PlannedFault } from '../../nemesis/faults/fault.ts';
+import { inEachTab, openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
 import { buildPage } from '../../tools/build/build-page.ts';
@@ -48,7 +49,7 @@ interface Noise {
   readonly requests: string[];
 }
 
-/** Opens a report from a file, and waits until both charts are drawn. */
+/** Opens a report from a file in the tab Timeline, and waits until both charts are drawn. */
 async function open(page: Page, report: RunReport): Promise<Noise> {
   const path = join(folder, `${report.summary.verdict}.html`);
   writeFileSync(path, renderHtml(report, template));
@@ -57,13 +58,14 @@ async function open(page: Page, report: RunReport): Promise<Noise> {
   page.on('pageerror', (error) => noise.messages.push(String(error)));
   page.on('request', (request) => noise.requests.push(request.url()));
   await page.goto(pathToFileURL(path).href);
-  await page.locator('canvas').nth(1).waitFor();
+  await openTab(page, 'Timeline');
+  await page.locator('#timeline canvas').nth(1).waitFor();
   return noise;
 }
 
 /** Counts the non-empty pixels of the first chart. A string, because it runs in the browser. */
 const INK_OF_FIRST_CHART = `(() => {
-  const canvas = document.querySelector('canvas');
+  const canvas = document.querySelector('#timeline canvas');
   const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
   return new Uint32Array(data.buffer).filter((pixel) => pixel !== 0).length;
 })()`;
@@ -79,13 +81,13 @@ describe.each(['valid', 'unknown', 'invalid'] as const)(
       const report = sampleReport({ verdict });
       await withPage(async (page) => {
         const noise = await open(page, report);
-        expect(noise.messages).toEqual([]);
-        expect(noise.requests).toHaveLength(1);
         expect(await page.locator('#verdict').textContent()).toContain(verdict);
         expect(await page.locator('#cause').textContent()).toBe(report.summary.cause);
         expect(await page.title()).toContain(verdict);
         expect(await page.evaluate<number>(INK_OF_FIRST_CHART)).toBeGreaterThan(1000);
-        await page.getByRole('link', { name: 'Checks' }).click();
+        await inEachTab(page, async () => expect(noise.messages).toEqual([]));
+        expect(noise.requests).toHaveLength(1);
+        await openTab(page, 'Checks');
         for (const sentence of report.notChecked) {
           expect(await page.getByText(sentence).isVisible()).toBe(true);
         }
@@ -100,6 +102,7 @@ describe('the report page', () => {
     await withPage(
       async (page) => {
         await open(page, report);
+        await openTab(page, 'Reproduce');
         await page.getByRole('button', { name: 'Copy: Run it again' }).click();
         await page.getByRole('button', { name: 'Copied' }).waitFor();
         const copied = await page.evaluate<string>('navigator.clipboard.readText()');
@@ -134,9 +137,7 @@ describe('the report page', () => {
       await open(page, sampleReport({ verdict: 'invalid' }));
       expect(await page.getByText('first violation 0:37:12.123').isVisible()).toBe(true);
       const mark = page.locator('#logs .here');
-      // A wrong total does not concern the log, so that is folded at first.
-      expect(await mark.isVisible()).toBe(false);
-      await page.locator('#logs').getByRole('button', { expanded: false }).click();
+      await openTab(page, 'Logs');
       expect(await mark.textContent()).toBe('0:37:12.123 first violation (ledger.sum-is-zero)');
       expect(await mark.isVisible()).toBe(true);
     });
@@ -145,12 +146,15 @@ describe('the report page', () => {
   it('shows memory against the quota, and the trackers of the worst statement', async () => {
     await withPage(async (page) => {
       const { messages } = await open(page, sampleReport({ verdict: 'valid' }));
+      await openTab(page, 'Memory');
       expect(messages).toEqual([]);
       const memory = page.locator('#memory');
       expect(await memory.locator('canvas').count()).toBe(1);
       expect(await memory.getByText('20.6 MiB, 128 % of its quota of 16 MiB').count()).toBe(1);
       expect(await memory.getByText('error 1105: Out Of Memory Quota!').count()).toBe(1);
-      const tokens = await memory.locator('.low td:nth-child(3)').allTextContents();
+      const tokens = await memory
+        .locator('[aria-label="Quota actions"] td:nth-child(3)')
+        .allTextContents();
       expect(tokens).toEqual(['15', '14', '9', '2', '1', '', '']);
       const trackers = await memory.locator('.peak tbody td:first-child').allTextContents();
       expect(trackers).toEqual([
@@ -180,7 +184,7 @@ describe('the report page', () => {
     writeFileSync(path, renderHtml(sampleReport({ verdict: 'invalid' }), template, SHRUNK));
     const options = { viewport: { width: 390, height: 800 }, colorScheme: 'dark' } as const;
     await withPage(async (page) => {
-      await page.goto(pathToFileURL(path).href);
+      await page.goto(`${pathToFileURL(path).href}#smallest`);
       const section = page.locator('#smallest');
       await section.locator('svg').getByText('avoidable until 48.8 ms').waitFor();
       const text = await section.textContent();
@@ -199,20 +203,26 @@ describe('the report page', () => {
     const late = { ...SHRUNK, after: { ...SHRUNK.after, seconds: 0.0014 } };
     writeFileSync(path, renderHtml(sampleReport({ verdict: 'invalid' }), template, late));
     await withPage(async (page) => {
-      await page.goto(pathToFileURL(path).href);
+      await page.goto(`${pathToFileURL(path).href}#smallest`);
       const section = page.locator('#smallest');
       await section.getByText('48.8 ms, during the final operations and reads').waitFor();
       await section.locator('svg').getByText('0:00:00.040').waitFor();
     });
   });
 
-  it('omits the memory section without a quota, and the log section without lines', async () => {
+  it('omits the tab Memory without a quota, and the tab Logs without lines', async () => {
     const { memory: _, ...report } = sampleReport({ verdict: 'invalid' });
     const firstViolation = report.firstViolation && { ...report.firstViolation, logs: [] };
     await withPage(async (page) => {
       await open(page, { ...report, ...(firstViolation && { firstViolation }) });
-      expect(await page.locator('#memory').count()).toBe(0);
-      expect(await page.locator('#logs').count()).toBe(0);
+      expect(await page.locator('nav a').allTextContents()).toEqual([
+        'Summary',
+        'Timeline',
+        'Faults',
+        'Checks',
+        'Reproduce',
+        'Details',
+      ]);
     });
   });
 
@@ -235,6 +245,7 @@ describe('the report page', () => {
     const report = sampleReport({ verdict: 'invalid', hours: 24, bucketSeconds: 1 });
     await withPage(async (page) => {
       await open(page, report);
+      await inEachTab(page, async () => {});
       const elements = await page.evaluate<number>("document.querySelectorAll('*').length");
       expect(elements).toBeLessThan(6000);
     });

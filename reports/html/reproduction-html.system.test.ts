@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
 import { buildPage } from '../../tools/build/build-page.ts';
@@ -31,7 +32,7 @@ async function open(page: Page, data: ReproductionPageData): Promise<string[]> {
   page.on('pageerror', (error) => noise.push(String(error)));
   page.on('request', (request) => noise.push(request.url()));
   await page.goto(pathToFileURL(path).href);
-  await page.locator('#logs').waitFor();
+  await page.locator('#cause').waitFor();
   return noise.filter((line) => line !== pathToFileURL(path).href);
 }
 
@@ -44,22 +45,24 @@ describe('the page of a reproduction', () => {
         expect(await page.locator('#issue').textContent()).toContain('tidb_mem_quota_query');
         const issue = (await page.locator('#issue').textContent()) ?? '';
         expect(issue.split(/\. (?=[A-Z])/)).toHaveLength(3);
-        const versions = page.locator('#summary article');
+        const versions = page.locator('#tab-summary article');
         expect(await versions.locator('h2').allTextContents()).toEqual([
           'v5.5.0-nightly',
           'v8.5.0, the same table',
         ]);
         expect(await versions.getByText('as expected').count()).toBe(2);
-        expect(await page.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);
         const [failed, passed] = await versions.locator('.what').allTextContents();
         expect(failed).toMatch(/^At \d:\d\d:\d\d\.\d{3}: /);
         expect(passed).not.toMatch(/^At /);
         const link = versions.getByRole('link').first();
         expect(await link.getAttribute('href')).toBe('../../ledger/v5/report.html');
         await versions.locator('canvas').nth(1).waitFor();
-        expect(await page.locator('#statement .drawing').count()).toBe(2);
         const boxes = await Promise.all((await versions.all()).map((side) => side.boundingBox()));
         expect(boxes[0]?.y).toBe(boxes[1]?.y);
+        await openTab(page, 'Statement');
+        expect(await page.locator('#tab-statement .drawing').count()).toBe(2);
+        await openTab(page, 'Reproduce');
+        expect(await page.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);
       },
       { viewport: { width: 1280, height: 900 } },
     );
@@ -68,6 +71,7 @@ describe('the page of a reproduction', () => {
   it('aligns the logs with that of the issue, and explains the panic of a valid run', async () => {
     await withPage(async (page) => {
       await open(page, sampleReproduction());
+      await openTab(page, 'Log');
       const rows = await page.locator('#logs tbody tr').all();
       expect(await Promise.all(rows.map((row) => row.locator('td').allTextContents()))).toEqual([
         [

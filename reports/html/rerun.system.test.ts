@@ -42,7 +42,7 @@ test('the report page repeats its run with the same trace, and again without a f
   writeFileSync(path, renderHtml(report, await buildPage()));
   const shown = await withPage(async (page) => {
     page.setDefaultTimeout(200_000);
-    await page.goto(pathToFileURL(path).href);
+    await page.goto(`${pathToFileURL(path).href}#rerun`);
     await page.click('#rerun button');
     await page.waitForSelector('#rerun li');
     await page.uncheck('#rerun input');

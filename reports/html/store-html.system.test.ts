@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { sampleViolation } from '../../testing/samples/sample-violation.ts';
 import { buildPage } from '../../tools/build/build-page.ts';
@@ -92,7 +93,7 @@ const INDEX: StoreIndex = {
   ],
 };
 
-/** Opens the page from a file; returns the messages and requests of the browser. */
+/** Opens the tab Runs of the page in a file; returns the messages and requests of the browser. */
 async function open(page: Page, index: StoreIndex): Promise<string[]> {
   const path = join(folder, 'index.html');
   writeFileSync(path, renderStoreHtml(index, template));
@@ -101,7 +102,7 @@ async function open(page: Page, index: StoreIndex): Promise<string[]> {
   page.on('pageerror', (error) => noise.push(String(error)));
   page.on('request', (request) => noise.push(request.url()));
   await page.goto(pathToFileURL(path).href);
-  await page.locator('#runs').waitFor();
+  await openTab(page, 'Runs');
   return noise.filter((line) => line !== pathToFileURL(path).href);
 }
 
@@ -117,13 +118,17 @@ describe('the index of a store', () => {
       const links = page.locator('#runs tbody a');
       expect(await links.nth(0).getAttribute('href')).toBe('ledger/20261121T09461Z-1/report.html');
       expect(await links.nth(2).getAttribute('href')).toBe('ledger/20261121T09463Z-3');
-      const soak = await page.locator('article.soak').textContent();
+      await openTab(page, 'Soaks');
+      await page.locator('.soak summary').click();
+      const soak = await page.locator('.soak').textContent();
       expect(soak).toContain('997 valid, 3 invalid');
       expect(soak).toContain(HOSTILE);
       expect(await page.getByRole('link', { name: 'seed 17' }).getAttribute('href')).toBe(
         'soak/x/runs/17/report.html',
       );
-      expect(await page.getByText('npx wavetank run ledger --seed=17').isVisible()).toBe(true);
+      expect(
+        await page.locator('.soak').getByText('npx wavetank run ledger --seed=17').isVisible(),
+      ).toBe(true);
     });
   });
 
@@ -134,7 +139,9 @@ describe('the index of a store', () => {
     await withPage(async (page) => {
       await open(page, { soaks, runs: [older] });
       expect(await page.locator('h1').textContent()).toBe('The latest soak is valid');
-      const link = page.getByRole('link', { name: 'soak of ledger' });
+      await openTab(page, 'Nights');
+      expect(await page.locator('.night-grid .cell').allTextContents()).toEqual(['✗', '✓', '✗']);
+      const link = page.getByRole('link', { name: 'soak of ledger, 23 Nov: valid' });
       expect(await link.getAttribute('href')).toBe('soak/x/report.html');
       await open(page, { soaks, runs: [run(2, { ...at(23), verdict: 'invalid' }), older] });
       expect(await page.locator('#verdict').textContent()).toBe('✗ invalid');
@@ -153,6 +160,7 @@ describe('the index of a store', () => {
     }
     await withPage(async (page) => {
       await page.goto(pathToFileURL(path).href);
+      await openTab(page, 'Runs');
       const rows = await page.locator('#runs tbody tr').allTextContents();
       expect(rows).toHaveLength(6);
       expect(rows[0]).toContain(`51ledger, hot, random_kill1 min 30 s3.2 s${HOSTILE}`);

@@ -6,6 +6,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { markPanics } from '../../runner/report/mark-panics.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
+import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../../testing/samples/sample-failure.ts';
 import { samplePanic } from '../../testing/samples/sample-panic.ts';
@@ -148,15 +149,18 @@ describe('a run in progress', () => {
   it('reloads in place until it is paused, and says when its data is old', async () => {
     await viewing(updated(0), async (page) => {
       await textOf(page, '#verdict').toBe('… running');
+      await openTab(page, 'Checks');
+      await textOf(page, '#checks').toContain('pending');
       await textOf(page, '#checks').not.toContain('unknown');
+      await openTab(page, 'Timeline');
       await page.clock.install();
       await page.reload();
       await page.locator('#timeline canvas').first().waitFor();
-      await page.evaluate('scrollTo(0, 500)');
+      await page.evaluate('scrollTo(0, 200)');
       writeFileSync(new URL(page.url()), renderHtml(updated(600_000), template));
       await page.clock.fastForward(6000);
       await textOf(page, '#running').toContain('has not been updated since');
-      await eventually(() => page.evaluate('scrollY')).toBe(500);
+      await eventually(() => page.evaluate('scrollY')).toBe(200);
 
       await page.getByRole('button', { name: 'Pause reloading' }).click();
       await page.locator('#running [aria-pressed=true]').waitFor();
@@ -168,18 +172,22 @@ describe('a run in progress', () => {
 });
 
 describe('the time cursor', () => {
-  it('moves the diagram, statements, data, logs and charts together', async () => {
+  it('moves the diagram, statements, data, logs and charts of all tabs together', async () => {
     await viewing(sampleFailure(), async (page) => {
       await textOf(page, '#data-rows').toContain('balance=102');
+      await openTab(page, 'Logs');
       await textOf(page, '#logs .current').toContain('conn=30');
+      await openTab(page, 'Timeline');
       const line = page.locator('#timeline .cursor-line');
       const { x = 0 } = (await line.first().boundingBox()) ?? {};
 
+      await openTab(page, 'Summary');
       await page.locator('#statements tbody tr').first().click();
       await textOf(page, '#cursor').toBe('0:07:17.526');
       await textOf(page, '#sequence .current').toContain('tidb-0 to client 3:#19SELECT→ (100)');
       await textOf(page, '#data-rows').toContain('balance=100');
       await textOf(page, '#logs .current').toContain('conn=21');
+      await openTab(page, 'Timeline');
       const lines = await Promise.all((await line.all()).map((each) => each.boundingBox()));
       expect(new Set(lines.map((box) => box?.x)).size).toBe(1);
       expect(lines[0]?.x).toBeLessThan(x);
@@ -200,15 +208,15 @@ describe('the time cursor', () => {
       await textOf(page, '#data-rows').toContain('balance=104');
       await page.getByRole('listbox').press('ArrowUp');
       await textOf(page, '#event').toContain('tikv-1, 0:07:26.501');
-      await page.getByRole('link', { name: 'Checks' }).click();
-      // Playwright's own click would first scroll towards the sticky bar, and leave the section.
-      await page.getByRole('button', { name: 'Copy link' }).dispatchEvent('click');
+      await openTab(page, 'Checks');
+      await page.getByRole('button', { name: 'Copy link' }).click();
       await page.getByRole('button', { name: 'Copied' }).waitFor();
       const link = await page.evaluate<string>('navigator.clipboard.readText()');
       await page.goto('about:blank');
       await page.goto(link);
-      await textOf(page, '#event').toContain('tikv-1, 0:07:26.501');
       await eventually(() => isOnScreen(page, '#checks h2')).toBe(true);
+      await openTab(page, 'Summary');
+      await textOf(page, '#event').toContain('tikv-1, 0:07:26.501');
 
       await page.getByRole('slider').press('Home');
       await textOf(page, '#cursor').toBe('0:00:00.000');
@@ -218,6 +226,52 @@ describe('the time cursor', () => {
       await textOf(page, '#cursor').toBe('0:00:00.000');
       await page.getByRole('slider').press('f');
       await textOf(page, '#cursor').toBe('0:07:26.523');
+    });
+  });
+});
+
+describe('the tabs', () => {
+  const current = 'nav [aria-current]';
+
+  it('are drawn when they are opened, and follow the keyboard and the history', async () => {
+    await viewing(sampleFailure(), async (page) => {
+      expect(await page.locator('.panel').count()).toBe(1);
+      await page.keyboard.press(']');
+      await textOf(page, current).toBe('Timeline');
+      await eventually(async () => page.url()).toMatch(/#timeline&t=/);
+      expect(await page.locator('#sequence').isVisible()).toBe(false);
+      await page.goBack();
+      await textOf(page, current).toBe('Summary');
+    });
+  });
+
+  it('open for a link to a section and a moment, also of a page without tabs', async () => {
+    await viewing(sampleFailure(), async (page) => {
+      const [file] = page.url().split('#');
+      for (const [section, tab] of [
+        ['statements', 'Summary'],
+        ['logs', 'Logs'],
+        ['details', 'Details'],
+      ]) {
+        await page.goto('about:blank');
+        await page.goto(`${file}#${section}&t=0:07:20.5&range=400..500`);
+        await textOf(page, current).toBe(tab);
+        await textOf(page, '#cursor').toBe('0:07:20.500');
+        await eventually(() => isOnScreen(page, `#${section} h2`)).toBe(true);
+      }
+    });
+  });
+
+  it('are all printed, with their charts and their folds open', async () => {
+    await viewing(sampleFailure(), async (page) => {
+      // The page's own listener comes first, and has drawn everything when this one runs.
+      await page.evaluate(`addEventListener('beforeprint', () => {
+        const count = (selector) => document.querySelectorAll(selector).length;
+        window.printed = ['.panel:not([hidden])', '#timeline canvas', 'details:not([open])'].map(count);
+      })`);
+      await page.pdf({ format: 'A4' });
+      expect(await page.evaluate('printed')).toEqual([await page.locator('nav a').count(), 2, 0]);
+      await eventually(() => page.locator('.panel:visible').count()).toBe(1);
     });
   });
 });
@@ -233,22 +287,41 @@ describe('a valid ledger run', () => {
       duringFaults: 0,
     };
     const coverage = { transfers: 9, operations: 0, faults: 1, verifications: 6, breaches };
-    return { ...rest, summary: { ...summary, coverage } };
+    const counters = {
+      money: { transfers: 9, verifications: 6, otherOperations: 0 },
+      memory: { breaches },
+    };
+    const endings = [
+      'completed',
+      ...(breaches.total > 0 ? (['spilled', 'cancelled'] as const) : []),
+    ] as const;
+    const verificationUsage = endings.map((ending, at) => ({
+      atUs: (at + 1) * 1e8,
+      ending,
+      quotaBytes: 4096,
+      memoryBytes: 3000 + 1000 * at,
+    }));
+    return { ...rest, verificationUsage, summary: { ...summary, coverage, counters } };
   };
 
-  it('opens with its two results, and claims nothing about an unreached quota', async () => {
+  it('opens with a sentence, tiles and one chart, and claims nothing about an unreached quota', async () => {
     await viewing(withBreaches(4, 3), async (page) => {
+      await textOf(page, '#cause').toBe('Money was conserved, and no quota breach caused a panic');
+      await textOf(page, '.tile .value').toBe('✓ 9 transfers|✓ 7 quota breaches');
+      await textOf(page, '#endings dl div').toBe('spilled to disk4|cancelled3');
+      await textOf(page, '.legend').toMatch(/completed in memory.*spilled to disk.*cancelled/);
+      await textOf(page, '.glossary dt').toBe('verification|quota breach');
+      expect(await page.locator('canvas').count()).toBe(1);
+      expect(await isOnScreen(page, 'canvas')).toBe(true);
+      await openTab(page, 'Timeline');
       await textOf(page, '#money').toContain('The balances summed to 0 in 6 verifications.');
-      await textOf(page, '#quota').toMatch(/^✓ .*4 spilled, 3 cancelled, no panic/);
-      for (const chart of ['#money canvas', '#quota canvas']) {
-        expect(await isOnScreen(page, chart)).toBe(true);
-      }
       const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
       await page.getByRole('button', { name: 'Dark' }).click();
-      await eventually(background).toBe('rgb(21, 24, 28)');
+      await eventually(background).toBe('rgb(15, 18, 22)');
 
       await show(page, withBreaches(0, 0));
-      await textOf(page, '#quota h2').toBe('– The memory quota was not exercised');
+      await textOf(page, '#cause').toBe('Money was conserved');
+      await textOf(page, '#tile-memory .value').toBe('No quota breach');
     });
   });
 });
@@ -257,14 +330,16 @@ it('shows the saved runs of releases 0.1.0 and 0.2.0', async () => {
   const saved = (path: string) =>
     readStoredReport(fileURLToPath(new URL(`../../testing/releases/${path}`, import.meta.url)));
   await viewing(saved('0.1.0/kept/ledger/20261218T165838Z-3'), async (page) => {
-    await textOf(page, '#summary').toMatch(
+    await textOf(page, '#cause, #rule').toMatch(
       /acc2 has causality id 7 twice.*ledger.causality-unique/,
     );
     await textOf(page, '.operations').toMatch(/#17.*#19/);
     await show(page, saved('0.2.0/kept/bank/20261226T062335Z-1'));
     await textOf(page, '#data-rows').toContain('bank(1)');
     await show(page, saved('0.2.0/kept/ledger/20261226T062338Z-2'));
+    await openTab(page, 'Timeline');
     await textOf(page, '#money').toContain('4 verifications');
+    await openTab(page, 'Checks');
     await textOf(page, '#checks').toContain('not recorded');
   });
 });

@@ -29,7 +29,7 @@ export interface TiledRows {
   readonly remarks: readonly ResultRow[];
 }
 
-/** A tile has the verdict of its row. Unless that is valid, it also has the row's own words. */
+/** A tile has the verdict of its row. Only a valid one may have words of success. */
 export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = {}): TiledRows {
   const all = counters as TileCounters;
   const tiles = rows.flatMap((row) => tileOf(row, all) ?? []);
@@ -46,9 +46,9 @@ export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = 
 function tileOf(row: ResultRow, counters: TileCounters): ResultTile | undefined {
   const { name, verdict, lines } = row;
   const [line = ''] = lines;
-  const [value, note] = figuresOf(name, line, counters) ?? [];
+  const [value, note] = figuresOf(row, counters) ?? [];
   if (value === undefined) return undefined;
-  if (verdict === 'invalid') return { name, verdict, value: 'Violated', note: line };
+  if (verdict === 'invalid') return { name, verdict, value: 'Violated', note: value };
   if (verdict === 'unknown') return { name, verdict, value: 'Undecided', note: line };
   return { name, verdict, value, note: verdict === 'valid' ? (note ?? '') : besides(value, line) };
 }
@@ -60,8 +60,7 @@ function besides(value: string, line: string): string {
 }
 
 function figuresOf(
-  name: string,
-  line: string,
+  { name, verdict, lines: [line = ''] }: ResultRow,
   { money, memory, faults, recovery }: TileCounters,
 ): readonly [value: string, noteIfValid?: string] | undefined {
   if (name === 'workload') return [line];
@@ -78,7 +77,10 @@ function figuresOf(
     return [faults.effective === 0 ? 'None' : `${count(faults.effective)} injected`];
   if (name === 'recovery' && recovery) {
     const times = counted(recovery.recovered, 'time');
-    return [times, 'throughput returned after the faults'];
+    return [
+      verdict === 'valid' ? 'Recovered' : `${count(recovery.collapsed)} collapsed`,
+      `throughput returned ${times} after the faults`,
+    ];
   }
   return undefined;
 }

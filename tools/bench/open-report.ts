@@ -6,11 +6,11 @@ import { startBrowser } from '../../testing/programs/browser.ts';
 
 const ROUNDS = 5;
 
-/** Runs in the page: resolves with the time of the first frame in which every chart is drawn. */
+/** Runs in the page: resolves with the time of the first frame with the headline and every chart. */
 const WHEN_DRAWN = `window.drawn = new Promise((resolve) => {
   const look = () => {
     const [charts, drawn] = ['.chart', '.chart canvas'].map((s) => document.querySelectorAll(s));
-    if (charts.length === 0 || drawn.length < charts.length) requestAnimationFrame(look);
+    if (!document.querySelector('h1') || drawn.length < charts.length) requestAnimationFrame(look);
     else requestAnimationFrame(() => resolve(performance.now()));
   };
   look();

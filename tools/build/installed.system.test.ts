@@ -18,6 +18,7 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { withPage } from '../../testing/programs/browser.ts';
 import { freePorts } from '../../testing/programs/free-ports.ts';
+import { openTab } from '../../testing/programs/open-tab.ts';
 import { RedisServer } from '../../testing/programs/redis.ts';
 import { systemProgram } from '../../testing/programs/system-package.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
@@ -95,6 +96,7 @@ describe('an installed copy', () => {
       page.on('pageerror', (error) => errors.push(error));
       await page.goto(pathToFileURL(join(home, failed.report)).href);
       expect(await page.locator('#verdict').textContent()).toContain('invalid');
+      await openTab(page, 'Reproduce');
       await page.click('#rerun button');
       expect(await page.locator('#rerun li').first().getAttribute('data-hash')).toBe(failed.hash);
       expect(errors).toEqual([]);

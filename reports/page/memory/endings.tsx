@@ -1,6 +1,6 @@
 /** The ways in which a statement under a quota can end. Every page draws them in these looks. */
 import type { JSX } from 'preact';
-import { count, counted } from '../../../base/counted.ts';
+import { count } from '../../../base/counted.ts';
 import type { BreachCounts } from '../../../checker/quota/breach-counts.ts';
 import type { VerificationEnding } from '../../drawing/verifications.ts';
 import { Card } from '../parts/card.tsx';
@@ -45,7 +45,7 @@ export function BreachEndings({ breaches }: { readonly breaches: BreachCounts })
   ] as const;
   const occurred = parts.filter(([, times]) => times > 0);
   return (
-    <Card id="endings" title={`How ${total > 1 ? 'all ' : ''}${counted(total, 'breach')} ended`}>
+    <Card id="endings" title="How the quota breaches ended">
       <div class="shares" aria-hidden="true">
         {occurred.map(([{ colour }, times]) => (
           <i style={{ flexGrow: times, background: `var(${colour})` }} />

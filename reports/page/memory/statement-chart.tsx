@@ -47,8 +47,8 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
             height={y(quota) - y(most)}
           />
         )}
-        {bar(0, allowed, 'var(--blue)')}
-        {bar(allowed, maxConsumed, 'var(--ink)')}
+        {bar(0, allowed, 'var(--node)')}
+        {bar(allowed, maxConsumed, 'var(--blue)')}
         {text(bytes(maxConsumed), BAR_X + BAR_WIDTH / 2, y(maxConsumed) - 6, 'middle', '')}
         {text(
           isOfDisk ? 'left on disk' : worst.isLeft ? 'not released' : 'peak',

@@ -3,6 +3,7 @@ import { counted } from '../../../base/counted.ts';
 import { describeNovelty, NEW } from '../../failures/novelty.ts';
 import type { FailureGroup } from '../../model/failure-group.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
+import { formatDay } from '../../wording/dates.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 import { Badge } from './badge.tsx';
 import { CopyableCommand } from './copyable-command.tsx';
@@ -25,10 +26,6 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
   const [seed = ''] = seeds;
   const novelty = describeNovelty(knownSince, earlierSoaks);
   const { evidence } = headline ?? {};
-  const facts = [
-    smallest && `Shrunk to ${formatRunSize(smallest.after)}.`,
-    failure.seededDefects && `Seeded defect: ${failure.seededDefects.join(', ')}.`,
-  ];
   return (
     <article {...rest} class="failure">
       <div class="standing">
@@ -36,7 +33,12 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
           verdict={verdict}
           label={verdict === outcome ? counted(count, 'seed') : `${outcome} ×${count}`}
         />
-        {novelty && <p class={novelty === NEW ? 'novelty invalid' : 'novelty soft'}>{novelty}</p>}
+        {knownSince && (
+          <p class="novelty soft" title={novelty}>
+            since {formatDay(knownSince.startedAt)} <code>{knownSince.commit?.slice(0, 8)}</code>
+          </p>
+        )}
+        {novelty === NEW && <p class="novelty invalid">{NEW}</p>}
       </div>
       <div>
         <h3>{asSentence(short(cause))}</h3>
@@ -49,7 +51,7 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
         )}
         <p class="soft">
           {failure.harms.length === 0 && <code>{check} </code>}
-          {facts.filter(Boolean).join(' ')}{' '}
+          {smallest && `Shrunk to ${formatRunSize(smallest.after)}. `}
           {links[seed] ? (
             <a href={links[seed]}>Open the report of seed {seed}</a>
           ) : (

@@ -9,14 +9,14 @@ interface HarmsProps {
   readonly links: Readonly<Record<string, string>>;
 }
 
-/** Each harm of a failure, with a link to the seed that shows it. */
+/** Each harm of a failure, with a link to its seed unless that is the failure's first. */
 export function Harms({ failure, links }: HarmsProps): JSX.Element {
   const items = failure.harms.map((harm) => {
-    const link = links[harm.seed ?? ''];
+    const link = harm.seed !== failure.seeds[0] && links[harm.seed ?? ''];
     const extent = asSentence(describeExtent(harm));
     return (
       <li>
-        <b>{link ? <a href={link}>{extent}</a> : extent}:</b> {short(evidenceOfHarm(harm, failure))}
+        {link ? <a href={link}>{extent}</a> : extent}: {short(evidenceOfHarm(harm, failure))}
       </li>
     );
   });

@@ -6,11 +6,13 @@
 /** Kept in the history entry, which survives a reload and needs no storage permission. */
 interface Position {
   readonly scrollY: number;
-  /** Whether each `<details>` element is open, in document order. */
+  /** Whether each `<details>` element of the open tab is open, in document order. */
   readonly unfolded: readonly boolean[];
 }
 
-const folds = (): HTMLDetailsElement[] => [...document.querySelectorAll('details')];
+const folds = (): HTMLDetailsElement[] => [
+  ...document.querySelectorAll<HTMLDetailsElement>('.panel:not([hidden]) details'),
+];
 
 export function reloadInPlace(): void {
   const position: Position = { scrollY, unfolded: folds().map(({ open }) => open) };

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
-import { signed } from '../../wording/wording.ts';
+import { asSentence, signed } from '../../wording/wording.ts';
 import { Card } from './card.tsx';
 import { type Term, Terms } from './terms.tsx';
 
@@ -24,11 +24,21 @@ export function RowSigns({ rows }: { readonly rows: readonly ResultRow[] }): JSX
 }
 
 /** The rows that no tile states, such as what was not checked. */
-export function Remarks({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element | null {
-  if (rows.length === 0) return null;
+export function Remarks({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
+  const others = rows.filter(({ name }) => name !== 'not checked');
+  const gaps = rows.find(({ name }) => name === 'not checked');
   return (
-    <Card id="remarks" title="Limits of this result">
-      <ResultRows rows={rows} />
-    </Card>
+    <>
+      {others.length > 0 && (
+        <Card id="remarks" title="Remarks">
+          <ResultRows rows={others} />
+        </Card>
+      )}
+      {gaps && (
+        <Card id="not-checked" title="Not checked">
+          <p class="soft">{asSentence(gaps.lines.join('; '))}.</p>
+        </Card>
+      )}
+    </>
   );
 }

@@ -8,6 +8,8 @@ const PLOT = { left: 64, top: 10, height: 220, step: 84, bar: 24 } as const;
 /** Below the plot: the quota, then a line for each ending. */
 const LINE_HEIGHT = 16;
 const MAX_GRID_LINES = 6;
+/** A quota more than this many times the peak is not drawn: it would flatten all bars. */
+const FAR_ABOVE = 8;
 /** A chart that would have to shrink further is scrolled instead. */
 const SMALLEST_SCALE = 0.8;
 
@@ -27,9 +29,10 @@ export type Range = readonly [low: number, high: number];
 
 /** One logarithmic scale for all these executions, so that charts can be compared. */
 export function rangeOf(executions: readonly Execution[]): Range {
+  const peak = peakOf(executions, 'memoryBytes') || Infinity;
   const powers = executions
     .flatMap(({ quotaBytes, memoryBytes = 0, diskBytes = 0 }) => [
-      quotaBytes,
+      quotaBytes <= FAR_ABOVE * peak ? quotaBytes : 0,
       memoryBytes,
       diskBytes,
     ])
@@ -86,7 +89,7 @@ export function QuotaChart(props: { steps: readonly Step[]; range: Range }): JSX
         </svg>
       </ScrollBox>
       <figcaption class="soft">
-        <span style="color:var(--blue)">■</span> peak memory{' '}
+        <span style="color:var(--node)">■</span> peak memory{' '}
         <span style="color:var(--spill)">■</span> spilled to disk{' '}
         <span style="color:var(--ink)">━</span> quota
       </figcaption>
@@ -113,9 +116,9 @@ function Column(props: {
   const half = PLOT.bar + 8;
   return (
     <>
-      {bar(-PLOT.bar - 1, peakOf(step, 'memoryBytes'), 'var(--blue)', `memory ${memory}`)}
+      {bar(-PLOT.bar - 1, peakOf(step, 'memoryBytes'), 'var(--node)', `memory ${memory}`)}
       {bar(1, peakOf(step, 'diskBytes'), 'var(--spill)', `disk ${disk}`)}
-      {quotaBytes > 0 && (
+      {quotaBytes > 0 && y(quotaBytes) >= PLOT.top && (
         <path d={`M${-half} ${y(quotaBytes)}H${half}`} stroke="var(--ink)" stroke-width="2" />
       )}
       <text y={bottom + LINE_HEIGHT} text-anchor="middle" fill="var(--ink)">

@@ -3,7 +3,13 @@ import { describeAllHarms } from '../../summary/run-title.ts';
 import { warningsOf } from '../../summary/run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../summary/standing.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
-import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../wording/panics.ts';
+import {
+  hasMetKnownPanic,
+  isKnownIssue,
+  KNOWN_ISSUE,
+  panickedStatement,
+  panicLine,
+} from '../../wording/panics.ts';
 import type { Run } from '../open-run.ts';
 import { Advice } from '../parts/advice.tsx';
 import { ShrunkLink } from './smallest.tsx';
@@ -31,6 +37,7 @@ export function Notes({ report, shrunk }: Run): JSX.Element {
       ) : (
         isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
       )}
+      {hasMetKnownPanic(summary) && <p id="known-panic">This run {KNOWN_ISSUE.met}.</p>}
       {pending && (
         <p id="pending-trace">
           <b>This page is incomplete.</b> {pending.purpose}: <code>{pending.command}</code>

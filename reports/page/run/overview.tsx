@@ -16,10 +16,11 @@ import { Card } from '../parts/card.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
 import { Remarks } from '../parts/result-rows.tsx';
 import { ResultTiles } from '../parts/tiles.tsx';
+import { View } from '../time/view.ts';
 import { Findings } from './findings.tsx';
 import { Notes } from './notes.tsx';
 
-const HEIGHT = 290;
+const HEIGHT = 265;
 
 /** The first tab of a run without a failure: its tiles, one chart, and what it did not test. */
 export function Overview(run: Run): JSX.Element {
@@ -70,10 +71,16 @@ function MainChart({ report, operations, view }: Run): JSX.Element | null {
     return ['Throughput', series && throughputChart(series, report.phases)] as const;
   }, [report]);
   const sized = useMemo(() => spec && { ...spec, height: HEIGHT }, [spec]);
+  // No verification runs while the cluster recovers, which can take a third of the run.
+  const lastUs = sized?.atUs.at(-1) || view.whole.toUs;
+  const own = useMemo(
+    () => new View({ fromUs: 0, toUs: Math.min(view.whole.toUs, 1.04 * lastUs) }, view.cursor),
+    [view],
+  );
   if (sized === undefined) return null;
   return (
     <Card id="main-chart" title={title}>
-      <Chart spec={sized} report={report} view={view} />
+      <Chart spec={sized} report={report} view={own} />
     </Card>
   );
 }

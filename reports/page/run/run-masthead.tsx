@@ -37,6 +37,7 @@ function describeSuccess(report: Run['report']): string {
   const passed = rowsOfRun(report).flatMap(({ name, verdict }) =>
     verdict === 'valid' ? name : [],
   );
-  const money = passed.includes('money') ? 'money was conserved' : NO_VIOLATION;
-  return passed.includes('memory') ? `${money}, and no quota breach caused a panic` : money;
+  if (!passed.includes('money')) return NO_VIOLATION;
+  const memory = passed.includes('memory') ? ', and no quota breach caused a panic' : '';
+  return `money was conserved${memory}`;
 }

@@ -29,10 +29,10 @@ export function contextOf({ verdict, since, failures }: LatestResults, grid: Nig
     return `The last night began on ${formatMinute(since)}${at(last?.commit)}.`;
   const commit = failures[0]?.knownSince ? failures[0].knownSince.commit : last?.commit;
   const valid = lastValidNight(grid, since);
-  const before = valid
-    ? ` The last valid night was ${formatDay(valid.startedAt)}${at(valid.commit)}.`
-    : '';
-  return `First seen on ${formatMinute(since)}${at(commit)}.${before}`;
+  const before =
+    valid && `The last valid night was ${formatDay(valid.startedAt)}${at(valid.commit)}.`;
+  const first = commit ? `at commit ${commit.slice(0, 8)}` : `on ${formatMinute(since)}`;
+  return `First seen ${first}. ${before ?? ''}`;
 }
 
 /** Each failure of the last night once, and its other results that did not pass. */

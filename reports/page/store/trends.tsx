@@ -57,7 +57,8 @@ export function ChangedFigures(
         value={formatFigure(b, unit)}
         verdict={isWorse ? 'invalid' : undefined}
       >
-        {isWorse ? 'worse' : 'too few samples to tell'}: was {formatFigure(a, unit)} in the {title}
+        was {formatFigure(a, unit)}; {isWorse ? 'clearly worse' : 'too few samples to be sure'}
+        <p>{title}</p>
         {series && <Sparkline figure={series} nights={trend.nights} soaks={soaks} />}
       </Tile>
     );

@@ -14,16 +14,16 @@ interface Picture {
   readonly height: number;
 }
 
-const WIDTH = 1200;
+const WIDTH = 1280;
 
 const PICTURES: readonly Picture[] = [
-  { file: 'ledger.webp', command: /--ledger-age .* --seed 1$/, height: 760 },
-  { file: 'comparison.webp', command: /wavetank report \$\(/, height: 900 },
-  { file: 'soak.webp', command: /soak bank .*--bug/, height: 586 },
+  { file: 'ledger.webp', command: /--ledger-age .* --seed 1$/, height: 800 },
+  { file: 'comparison.webp', command: /wavetank report \$\(/, height: 760 },
+  { file: 'soak.webp', command: /soak bank .*--bug/, height: 680 },
   { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },
   { file: 'shrunk.webp', command: /^npx wavetank shrink$/, height: 900 },
   { file: 'application.webp', command: /vitest run/, height: 900 },
-  { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 760 },
+  { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 800 },
 ];
 
 /** A third of the size of a PNG, and text stays sharp. */

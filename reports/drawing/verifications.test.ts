@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { sampleReport } from '../../testing/samples/sample-report.ts';
+import { drawnVerifications } from './verifications.ts';
+
+test.each([
+  [{ cancelled: 2, panicked: 0 }, ['cancelled']],
+  [{ cancelled: 0, panicked: 2 }, ['panicked']],
+  [{ cancelled: 0, panicked: 1, interrupted: 1 }, ['panicked', 'interrupted']],
+])('after the breaches %o, the error of a verification is one of %o', (counts, endings) => {
+  const { summary } = sampleReport({ verdict: 'valid', hours: 0.01 });
+  const breaches = { total: 3, spilled: 1, duringFaults: 0, ...counts };
+  const coverage = { transfers: 1, operations: 0, faults: 0, verifications: 1, breaches };
+  const drawn = drawnVerifications({
+    summary: { ...summary, coverage },
+    verificationUsage: [
+      { atUs: 1, ending: 'spilled', quotaBytes: 8 },
+      { atUs: 2, ending: 'cancelled', quotaBytes: 8 },
+    ],
+  });
+  expect(drawn.map((one) => one.endings)).toEqual([['spilled'], endings]);
+});
