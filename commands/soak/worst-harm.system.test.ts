@@ -54,7 +54,7 @@ test('the top of its page links to the seed that lost the transfer', async () =>
     await page.goto(pathToFileURL(join(folder, 'night', 'report.html')).href);
     expect(await page.locator('h1').textContent()).toBe('Lost data in seed 7');
     const failure = page.locator('.failure').first();
-    expect(await failure.innerText()).toMatch(LOST);
+    expect(await failure.textContent()).toMatch(LOST);
     await failure.getByRole('link', { name: 'Open the report of seed 7' }).click();
     expect(await page.locator('.banner').textContent()).toMatch(LOST);
     expect(await page.locator('#harm').textContent()).toBe('lost data');

@@ -36,7 +36,7 @@ export function describeCoverage(coverage: Coverage, isConserved = true): string
 }
 
 /** `41 quota breaches: 28 spilled, 13 cancelled, no panic`, and for the ledger what caused them. */
-export function describeBreaches(
+function describeBreaches(
   { breaches, verificationBreaches }: Pick<Coverage, 'breaches' | 'verificationBreaches'>,
   panic = 'panic',
 ): string {

@@ -3,6 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import { ifPossible } from '../../base/if-possible.ts';
 import { linkTo } from '../../reports/html/link.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
+import type { Headline } from '../../reports/model/run-summary.ts';
 import type {
   Indexed,
   IndexedRun,
@@ -128,14 +129,25 @@ export function indexSoak(out: string, soak: SoakFolder, report = readSummary(so
 }
 
 function indexFailure(soak: SoakFolder, failure: FailureGroup): FailureGroup {
-  const { headline: _, smallest, ...group } = failure;
+  const { headline, smallest, ...group } = failure;
   const isSaved = group.runDir !== '' && existsSync(soak.file(group.runDir));
   return {
     ...group,
+    ...(headline && { headline: withShortEvidence(headline) }),
     violations: group.violations.map(withShortCause),
     runDir: isSaved ? group.runDir : '',
     command: isSaved && smallest ? smallest.command : group.command,
   };
+}
+
+/** The index says what was expected and observed, and links to the rest of the evidence. */
+function withShortEvidence({ sentence, violated, rule, evidence }: Headline): Headline {
+  const stated = { sentence: shortened(sentence, CAUSE_CHARS), violated, rule };
+  if (evidence === undefined) return stated;
+  const { kind, component } = evidence;
+  const expected = shortened(evidence.expected, CAUSE_CHARS);
+  const observed = shortened(evidence.observed, CAUSE_CHARS);
+  return { ...stated, evidence: { kind, component, expected, observed } };
 }
 
 /** The index has thousands of violations, and links to their whole text. */
