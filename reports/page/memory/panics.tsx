@@ -15,6 +15,8 @@ import { growthChart, verificationChart } from './memory-charts.ts';
 
 /** A shorter run has too few measurements for a curve. */
 const LEAST_LEVELS = 6;
+/** The first screen must also have room for the statement that panicked. */
+const HEIGHT = 120;
 
 /** How many statements panicked, and how memory approached the quota over the whole run. */
 export function Panics({ report, view, memory }: Run & { memory: MemoryReport }): JSX.Element {
@@ -23,7 +25,7 @@ export function Panics({ report, view, memory }: Run & { memory: MemoryReport })
   const spec = useMemo(() => {
     const isOfVerification = Boolean(report.summary.coverage?.verificationBreaches?.panicked);
     const own = isOfVerification ? verificationChart(drawnVerifications(report)) : undefined;
-    return own ?? growthChart(memory, view.whole.toUs);
+    return { ...(own ?? growthChart(memory, view.whole.toUs)), height: HEIGHT };
   }, [memory]);
   const { total = 0 } = report.summary.coverage?.breaches ?? {};
   const panics = describePanics(report.summary);

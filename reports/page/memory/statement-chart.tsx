@@ -8,7 +8,7 @@ import { useWidth } from '../parts/use-width.ts';
 import { lookOf } from './actions.tsx';
 
 /** Layout in pixels: the bar of the peak is on the left, and the actions follow in order. */
-const [HEIGHT, TOP, BOTTOM] = [156, 28, 22];
+const [HEIGHT, TOP, BOTTOM] = [126, 26, 22];
 const [BAR_X, BAR_WIDTH, FIRST_X] = [76, 44, 136];
 /** Width that the label of an action needs. */
 const LABEL_WIDTH = 74;
