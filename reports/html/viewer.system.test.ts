@@ -267,7 +267,8 @@ describe('the tabs', () => {
       // The page's own listener comes first, and has drawn everything when this one runs.
       await page.evaluate(`addEventListener('beforeprint', () => {
         const count = (selector) => document.querySelectorAll(selector).length;
-        window.printed = ['.panel:not([hidden])', '#timeline canvas', 'details:not([open])'].map(count);
+        const parts = ['.panel:not([hidden])', '#timeline canvas', 'details:not([open])'];
+        window.printed = parts.map(count);
       })`);
       await page.pdf({ format: 'A4' });
       expect(await page.evaluate('printed')).toEqual([await page.locator('nav a').count(), 2, 0]);

@@ -6,7 +6,7 @@ import { startBrowser } from '../../testing/programs/browser.ts';
 
 const ROUNDS = 5;
 
-/** Runs in the page: resolves with the time of the first frame with the headline and every chart. */
+/** Runs in the page: gives the time of the first frame with the headline and all charts. */
 const WHEN_DRAWN = `window.drawn = new Promise((resolve) => {
   const look = () => {
     const [charts, drawn] = ['.chart', '.chart canvas'].map((s) => document.querySelectorAll(s));
