@@ -131,7 +131,7 @@ describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.htm
   });
 });
 
-it('findings begin with a table, accepted ones are folded, and their matrix fits one screen', async () => {
+it('findings begin with a table, fold the accepted, and have a matrix of one screen', async () => {
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
     expect(await page.locator('.findings-table tbody tr:visible').allTextContents()).toEqual([
       expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*new$/),

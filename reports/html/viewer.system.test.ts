@@ -305,7 +305,7 @@ describe('a valid ledger run', () => {
     return { ...rest, verificationUsage, summary: { ...summary, coverage, counters } };
   };
 
-  it('opens with a sentence, tiles and one chart, and claims nothing about an unreached quota', async () => {
+  it('opens with tiles and one chart, and claims nothing about an unreached quota', async () => {
     await viewing(withBreaches(4, 3), async (page) => {
       await textOf(page, '#cause').toBe('Money was conserved, and no quota breach caused a panic');
       await textOf(page, '.tile .value').toBe('✓ 9 transfers|✓ 7 quota breaches');

@@ -26,9 +26,6 @@ export function tabsOf(run: Run): (Tab | false)[] {
   const { contract, summary } = report;
   const isFailure = standingOf(report).isFinding || summary.verdict === 'invalid';
   const findings = isFailure && !leadsWithFindings(report) ? (contract?.findings ?? []) : [];
-  const hasCoverage =
-    (contract?.matrix.length ?? 0) > 0 && (isFailure || !leadsWithCoverage(report));
-  const hasResources = hasResourcesSection(report) && !(isFailure && leadsWithResources(report));
   return [
     {
       id: 'summary',
@@ -62,6 +59,26 @@ export function tabsOf(run: Run): (Tab | false)[] {
         <Errors {...run} />,
       ],
     },
+    memoryTab(run, isFailure),
+    clusterTab(run, isFailure),
+    log.logs.length > 0 && { id: 'logs', label: 'Logs', draw: () => <Logs {...run} /> },
+    { id: 'checks', label: 'Checks', draw: () => <Checks {...run} hasRows={!isFailure} /> },
+    {
+      id: 'reproduce',
+      label: 'Reproduce',
+      sections: ['smallest', 'rerun'],
+      draw: () => <Reproduce {...run} />,
+    },
+    { id: 'details', label: 'Details', sections: ['files'], draw: () => <Details {...run} /> },
+  ];
+}
+
+function memoryTab(run: Run, isFailure: boolean): Tab | false {
+  const { report } = run;
+  const { contract, summary } = report;
+  const hasCoverage =
+    (contract?.matrix.length ?? 0) > 0 && (isFailure || !leadsWithCoverage(report));
+  return (
     (hasMemorySection(report) || hasCoverage) && {
       id: 'memory',
       label: 'Memory',
@@ -76,7 +93,14 @@ export function tabsOf(run: Run): (Tab | false)[] {
           <CoverageMatrix {...contract} lengthUs={summary.simulatedSeconds * SECOND_US} />
         ),
       ],
-    },
+    }
+  );
+}
+
+function clusterTab(run: Run, isFailure: boolean): Tab | false {
+  const { report } = run;
+  const hasResources = hasResourcesSection(report) && !(isFailure && leadsWithResources(report));
+  return (
     (hasClusterSection(report) || hasResources) && {
       id: 'cluster',
       label: 'Cluster',
@@ -87,15 +111,6 @@ export function tabsOf(run: Run): (Tab | false)[] {
           {hasResources && <Resources {...run} />}
         </Workspace>
       ),
-    },
-    log.logs.length > 0 && { id: 'logs', label: 'Logs', draw: () => <Logs {...run} /> },
-    { id: 'checks', label: 'Checks', draw: () => <Checks {...run} hasRows={!isFailure} /> },
-    {
-      id: 'reproduce',
-      label: 'Reproduce',
-      sections: ['smallest', 'rerun'],
-      draw: () => <Reproduce {...run} />,
-    },
-    { id: 'details', label: 'Details', sections: ['files'], draw: () => <Details {...run} /> },
-  ];
+    }
+  );
 }
