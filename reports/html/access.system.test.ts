@@ -69,7 +69,7 @@ function fullReport(): RunReport {
   };
 }
 
-/** A report with an accepted, an unknown and a known finding, and every operator in its matrix. */
+/** A report with findings of each standing, and every operator in its matrix. */
 function withFindings(report: RunReport): RunReport {
   const statement = { sql: 'SELECT a FROM t ORDER BY a', quotaBytes: 4096 };
   const unknown: ContractFinding = {
@@ -95,7 +95,16 @@ function withFindings(report: RunReport): RunReport {
   );
   const origin = { version: 'TiDB v8.5.0', build: '', quotedFolder: 'run', command: '' };
   const accepted = { ...unknown, name: 'accepted', signature: 'hang: old.Frame', isExpected: true };
-  const findings = [accepted, unknown, { ...known, signature: 'hang: other.Frame' }];
+  const rates = { build: { failed: 5, of: 5 }, base: { failed: 0, of: 20 } };
+  const label = {
+    name: 'regression',
+    fails: true,
+    repeatedBy: 'script',
+    reason: '5 of 5',
+    ...rates,
+  } as const;
+  const regression = { ...unknown, name: 'regression', signature: 'hang: new.Frame', label };
+  const findings = [accepted, unknown, { ...known, signature: 'hang: other.Frame' }, regression];
   return {
     ...report,
     contract: { findings, matrix, unreachedOperators: [], notExamined: [], origin },
@@ -131,9 +140,10 @@ describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.htm
   });
 });
 
-it('findings begin with a table, fold the accepted, and have a matrix of one screen', async () => {
+it('regressions come first, accepted findings are folded, and the matrix fits a screen', async () => {
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
     expect(await page.locator('.findings-table tbody tr:visible').allTextContents()).toEqual([
+      expect.stringMatching(/new\.Frame.*regression$/),
       expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*new$/),
       expect.stringMatching(/other\.Frame.*known: issue 7$/),
     ]);

@@ -78,6 +78,7 @@ describe('the first screen of a failure', () => {
     await viewing(sampleFailure(), async (page) => {
       await textOf(page, '#cause').toMatch(/^Transfer #20 overwrote the balance of bank\(5\)/);
       await textOf(page, '#finding').toMatch(/expectedbalance 106observedbalance 102/);
+      expect((await page.locator('.row .unseen').first().boundingBox())?.width).toBe(1);
       await textOf(page, '.lane-names span').toBe('client 3|client 4|tidb-0|tikv-1');
       await textOf(page, '#sequence .violating').toMatch(
         /violation.*#20UPDATE bank SET balance = 102/,

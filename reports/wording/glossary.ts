@@ -18,6 +18,7 @@ const GLOSSARY: readonly Entry[] = [
   ['clog', FAULT_KINDS.clog.summary],
   ['skew', FAULT_KINDS.skew.summary, /(?<!write |read )\bskew\b/i],
   ['strobe', FAULT_KINDS.strobe.summary],
+  ['inherited', 'the base build has this finding too, so it is no regression'],
   ['shrunk', 'reduced to the smallest run that has the same failure'],
 ];
 

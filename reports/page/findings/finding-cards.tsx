@@ -6,6 +6,7 @@ import { textsOf } from '../../bug-report/finding-texts.ts';
 import { describeRate } from '../../bug-report/finding-words.ts';
 import { triggerOf } from '../../bug-report/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
+import { describeLabel } from '../../wording/base-answer.ts';
 import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -73,6 +74,7 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
     ['expected', <span class="expected">{expected}</span>],
     ['observed', <span class="observed">{observed}</span>],
     sql !== '' && ['statement', <code>{sql}</code>],
+    finding.label !== undefined && ['base', describeLabel(finding.label)],
     trigger !== undefined && ['trigger', trigger],
     knownDefect !== undefined && ['known as', knownDefect.description],
     ['repeat', <code>{repeat}</code>],

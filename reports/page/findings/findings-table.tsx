@@ -28,14 +28,14 @@ const STATUS = ['status', 'tight', (finding: ContractFinding) => <Status {...fin
 
 /** A row for each finding, with its trigger and a link to its card. */
 export function FindingsTable({ findings, all, origin }: FindingsTableProps): JSX.Element {
-  const hasExpected = findings.some(({ isExpected }) => isExpected);
+  const hasStanding = findings.some((finding) => standingOf(finding) !== '');
   const columns: Columns<ContractFinding> = [
     ['#', 'num', (finding) => all.indexOf(finding) + 1],
     ['finding', 'signature', (finding) => <CardLink {...finding} />],
     ['trigger', 'trigger', (finding) => triggerOf(finding) ?? 'unknown'],
     ['seen', 'num', (finding) => count(finding.count)],
     // The simulation has none of TiDB's defects, and measures no rate.
-    ...(origin.isSimulated ? [hasExpected && STATUS] : [REPEATS, STATUS]),
+    ...(origin.isSimulated ? [hasStanding && STATUS] : [REPEATS, STATUS]),
   ];
   return (
     <ScrollBox label="Findings and their triggers">
@@ -53,8 +53,8 @@ function CardLink({ name, signature }: ContractFinding): JSX.Element {
 }
 
 /** Its label against a base, or `expected`; empty for a finding that simply fails the run. */
-export function standingOf({ isExpected }: ContractFinding): string {
-  return isExpected ? 'expected' : '';
+export function standingOf({ label, isExpected }: ContractFinding): string {
+  return label?.name ?? (isExpected ? 'expected' : '');
 }
 
 function Status(finding: ContractFinding): JSX.Element {

@@ -3,12 +3,14 @@ import { counted } from '../../../base/counted.ts';
 import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
 import type { Retraced } from '../../model/retraced.ts';
+import { termsIn } from '../../wording/glossary.ts';
 import { PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { LogText } from '../parts/log-text.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Columns, Table, textColumns } from '../parts/table.tsx';
+import { Terms } from '../parts/terms.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { View } from '../time/view.ts';
 import { ActionName, percent } from './actions.tsx';
@@ -36,6 +38,7 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
       : `${bytes(maxConsumed)} not released`
     : bytes(maxConsumed) + part;
   const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
+  const terms = termsIn(worst.actions.map(({ action }) => action).join(' '));
   const lines = logs.map(({ line }) => (
     <p>
       <LogText line={line} />
@@ -48,6 +51,7 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
         {span(endedUs - beganUs)}; {endOf(worst)}
       </p>
       <StatementChart worst={worst} />
+      {terms.length > 0 && <Terms class="glossary" terms={terms} />}
       {answers && !isCompared && (
         <Table class="answers" columns={RESULT_COLUMNS} rows={[answers]} />
       )}

@@ -3,6 +3,7 @@ import { count } from '../../../base/counted.ts';
 import { describeDowntime } from '../../../checker/recovery/downtime-words.ts';
 import type { Downtime } from '../../../checker/recovery/summary.ts';
 import { ScrollBox } from './scroll-box.tsx';
+import { share } from './share.ts';
 import { type Columns, Table } from './table.tsx';
 
 export const DOWNTIME_HINT =
@@ -18,9 +19,13 @@ const COLUMNS: Columns<Downtime> = [
 ];
 
 export function DowntimeTable({ rows }: { readonly rows: readonly Downtime[] }): JSX.Element {
+  const longest = Math.max(...rows.map(({ worstSeconds }) => worstSeconds));
+  const bar = (row: Downtime) => (
+    <div class="bar" style={{ width: share(row.worstSeconds, longest) }} />
+  );
   return (
     <ScrollBox label="Downtime by kind of fault">
-      <Table columns={COLUMNS} rows={rows} />
+      <Table columns={[...COLUMNS, ['', 'wide', bar]]} rows={rows} />
     </ScrollBox>
   );
 }

@@ -10,8 +10,7 @@ export function Panel({ tab, isShown }: { tab: Tab; isShown: boolean }): JSX.Ele
   const content = useMemo(() => tab.draw(), [tab]);
   const [terms, setTerms] = useState<readonly Term[]>([]);
   // This effect runs after the first paint, when the drawings have their labels.
-  // biome-ignore lint/performance/useDomNodeTextContent: only visible text, with its word breaks.
-  useEffect(() => setTerms(termsIn(box.current?.innerText ?? '')), []);
+  useEffect(() => setTerms(box.current === null ? [] : unexplainedTerms(box.current)), []);
   return (
     <div class="panel" id={`tab-${tab.id}`} hidden={!isShown}>
       <h2 class="panel-title">{tab.label}</h2>
@@ -19,4 +18,11 @@ export function Panel({ tab, isShown }: { tab: Tab; isShown: boolean }): JSX.Ele
       {terms.length > 0 && <Terms class="glossary" terms={terms} />}
     </div>
   );
+}
+
+/** A card can explain its own terms, closer to where it uses them. */
+function unexplainedTerms(content: HTMLElement): Term[] {
+  const explained = [...content.querySelectorAll('.glossary dt')].map((one) => one.textContent);
+  // biome-ignore lint/performance/useDomNodeTextContent: only visible text, with its word breaks.
+  return termsIn(content.innerText).filter(([term]) => !explained.includes(term));
 }

@@ -10,21 +10,30 @@ import type { MastheadProps } from '../parts/masthead.tsx';
 /** The top of a run's page: the verdict, the worst harm, its cause, and what was tested. */
 export function mastheadOf({ report }: Run): Omit<MastheadProps, 'shortcuts'> {
   const { summary, headline } = report;
-  const { verdict, sentence } = standingOf(report);
+  const { verdict, sentence, isFinding } = standingOf(report);
   const { harms, relation } = leadOfRun(summary);
   const { symptom = '', suspect } = headline ?? {};
   const isSymptomUnsaid = symptom !== '' && !harms.some((one) => one.sentence.startsWith(symptom));
-  const stated = sentence === NO_VIOLATION ? describeSuccess(report) : sentence;
+  const isHarmOnTile = isFinding && harms.length === 1 && verdict === 'invalid';
+  // A run that passes against a base is asked only whether it has a regression.
+  const answer = summary.base?.answer;
+  const own = sentence === NO_VIOLATION ? describeSuccess(report) : sentence;
+  const stated = verdict === 'valid' ? (answer ?? own) : own;
   return {
     trail: [summary.case, `seed ${summary.seed}`],
     verdict,
     lead: harms.map((one) => (
       <p class="harm">
-        {asSentence(one.harm)}: {short(one.sentence)}
+        {asSentence(short(isHarmOnTile ? one.sentence : `${one.harm}: ${one.sentence}`))}
       </p>
     )),
     headline: relation ? `${relation}: ${stated}` : stated,
     context: [
+      answer !== undefined && answer !== stated && (
+        <p id="base" class="symptom">
+          <b>{asSentence(answer)}.</b>
+        </p>
+      ),
       isSymptomUnsaid && <p class="symptom">Symptom: {short(symptom)}.</p>,
       suspect !== undefined && <p class="symptom">Suspect: {short(suspect)}.</p>,
       `${asSentence(targetName(summary))} · ${lengthOfRun(summary).brief}`,
