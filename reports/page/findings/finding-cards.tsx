@@ -59,7 +59,11 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
   const { signature, name, count, rate, expected, observed, sql, knownDefect } = finding;
   const { repeat, script, issue, program } = textsOf(finding, origin);
   const trigger = triggerOf(finding);
-  const hints = [standingOf(finding), counted(count, 'execution'), rate && describeRate(finding)];
+  const hints = [
+    finding.label === undefined && standingOf(finding),
+    counted(count, 'execution'),
+    rate && describeRate(finding),
+  ];
   const tools = (
     <>
       {issue && <CopyButton label="Copy bug report" purpose={signature} text={() => issue} />}
