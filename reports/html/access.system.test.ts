@@ -140,7 +140,7 @@ describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.htm
   });
 });
 
-it('regressions come first, accepted findings are folded, and the matrix fits a screen', async () => {
+it('regressions lead, accepted findings are folded, and the matrix fits a screen', async () => {
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
     expect(await page.locator('.findings-table tbody tr:visible').allTextContents()).toEqual([
       expect.stringMatching(/new\.Frame.*regression$/),
