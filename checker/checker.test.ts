@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { worst } from '../rules/verdict.ts';
 import { unknown, valid } from '../testing/samples/check-results.ts';
 import { type Check, defineCheck, runCheck, runChecks } from './check.ts';
-import { type CheckResult, compose, worst } from './checker.ts';
+import { type CheckResult, compose } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 
 function invalid(name: string, atUs?: number): CheckResult {

@@ -16,12 +16,12 @@
 import { ranksLast } from '../rules/catalogue/index.ts';
 import type { RuleCounts } from '../rules/collector.ts';
 import type { Harm } from '../rules/harm.ts';
+import { type VerdictKind, worst } from '../rules/verdict.ts';
 import type { ObservedViolation } from '../rules/violation.ts';
 import type { Op } from './history.ts';
 import type { HistoryCut } from './invocations.ts';
 
-/** Ordered valid < unknown < invalid: the worst of several wins. */
-export type VerdictKind = 'valid' | 'unknown' | 'invalid';
+export type { VerdictKind };
 
 /** Result of one check. An invalid one has the fields of its earliest violation. */
 export interface CheckResult extends Partial<ObservedViolation> {
@@ -103,12 +103,6 @@ export interface HistoryChecker {
    * @param cut present if the run did not reach its end
    */
   conclude(cut?: HistoryCut): readonly CheckResult[];
-}
-
-const ORDER: readonly VerdictKind[] = ['valid', 'unknown', 'invalid'];
-
-export function worst(a: VerdictKind, b: VerdictKind): VerdictKind {
-  return ORDER.indexOf(a) >= ORDER.indexOf(b) ? a : b;
 }
 
 /** The verdict of a whole run, and the sentence that explains it. */

@@ -1,13 +1,13 @@
 import { dirname } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { worst } from '../../checker/checker.ts';
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import type { InitialValue } from '../../checker/linear/register-checker.ts';
 import type { HistoryAnomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workload/workloads.ts';
 import { fitted, oneLine, painted } from '../../reports/terminal/terminal.ts';
 import { signed } from '../../reports/wording/wording.ts';
+import { worst } from '../../rules/verdict.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';

@@ -1,7 +1,8 @@
 /** The verdicts of a store by night and by job, for the top of its index. */
 import { groupBy } from '../../base/group-by.ts';
 import { span } from '../../base/virtual-time.ts';
-import { type VerdictKind, worst } from '../../checker/checker.ts';
+import type { VerdictKind } from '../../checker/checker.ts';
+import { worst } from '../../rules/verdict.ts';
 import { isSameNight } from '../failures/night.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 

@@ -1,7 +1,7 @@
 import { capabilitiesOf } from '../../cases/index.ts';
 import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
 import { failureIn, runCheck, runChecks, withFailure } from '../../checker/check.ts';
-import { type CheckResult, violationsOf, worst } from '../../checker/checker.ts';
+import { type CheckResult, violationsOf } from '../../checker/checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { HealingJudge } from '../../checker/healing/judge.ts';
 import type { Op } from '../../checker/history.ts';
@@ -24,6 +24,7 @@ import { violationIn } from '../../cluster/checks/index.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { cutsRunShort, isInvariant } from '../../rules/catalogue/index.ts';
 import { CheckGuard } from '../../rules/guard.ts';
+import { worst } from '../../rules/verdict.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
 import { withCircumstance } from '../phases/circumstance.ts';
 import { markCutShort, matcherOf } from '../phases/expected-violations.ts';

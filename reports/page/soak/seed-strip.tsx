@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { worst } from '../../../checker/checker.ts';
+import { worst } from '../../../rules/verdict.ts';
 import type { PageSeed, SoakPageData } from '../../model/soak-page.ts';
 import { asSentence, VERDICT_SIGN } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
