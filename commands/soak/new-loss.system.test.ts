@@ -39,11 +39,14 @@ describe('a lost transfer beside a harmless known defect', () => {
     expect(printed.split('\n')[0]).toBe('✗ invalid: lost data in seed 4; causes: 1 new, 1 known');
   });
 
-  test('decides its run, whose evidence does not blame the known defect', () => {
+  test('decides its run, and is not attributed to the known defect', () => {
     const { check, headline, violations = [] } = summaryIn(run);
     expect(violations.map(({ rule }) => rule)).toContain('state.pd.accounting');
     expect(check).toMatch(/^ledger\./);
-    expect(headline?.evidence?.component).not.toBe('pd');
+    expect(headline?.sentence).not.toContain('operators');
+    expect(violations.filter(({ isTraced, component }) => isTraced && component === 'pd')).toEqual(
+      [],
+    );
   });
 
   test('has appeared in the comparison of the two nights', async () => {

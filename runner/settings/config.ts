@@ -104,6 +104,7 @@ const ONLY_FLAGS = [
   'json',
   'keep-passing',
   'max-unknown',
+  'night',
   'plan',
   'queue',
   'quiet',

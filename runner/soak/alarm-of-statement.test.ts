@@ -15,7 +15,8 @@ const sql = 'DELETE FROM wavetank_shared WHERE id = 2';
 function conflictsAfter(...responses: string[]): CheckResult {
   const checker = new GeneratedSqlChecker();
   for (const [index, observed] of responses.entries()) {
-    const value = { counts: {}, mismatch: { check: 'conflicts', sql, expected: '', observed } };
+    const mismatch = { check: 'conflicts', sql, expected: '', observed };
+    const value = { counts: {}, statements: [sql], mismatch };
     const times = { invokedAtUs: 0, completedAtUs: 3 + index };
     checker.observe({ index, process: 0, f: 'contend', outcome: 'ok', value, ...times });
   }

@@ -34,6 +34,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   excludedNemeses: 'it restricts the generator',
   bugs: 'seeded defects only test Wavetank itself',
   target: 'all seeds run on the same servers',
+  base: 'all seeds are compared with the same build',
   passwordFile: 'it only applies to real servers',
   logFiles: 'it only applies to real servers',
   tmpStoragePaths: 'it only applies to real servers',

@@ -19,7 +19,7 @@ import { RATE, searchFigures } from './search-figures.ts';
 
 export async function measure(): Promise<Figures> {
   const { BASELINE, SEARCH_TIME = '10m', SEARCH_SEEDS = '1,2' } = process.env;
-  if (!BASELINE) throw new Error('set BASELINE to the dist/bundle/cli.js of the other build');
+  if (!BASELINE) throw new Error("set BASELINE to the path of the other build's program");
   const seeds = SEARCH_SEEDS.split(',');
   const builds = [
     { name: 'baseline', program: resolve(BASELINE), means: new Map<string, number>() },

@@ -92,7 +92,7 @@ describe('a soak that expects the known defects', () => {
     const leftOut = leftOutOfSoak({ case: 'all', swarm, checkDeterminism: false }, [
       { dimensions, exercised },
     ]);
-    return rowsOfSoak({ leftOut } as SoakReport)
+    return rowsOfSoak({ leftOut, failures: [] } as unknown as SoakReport)
       .flatMap(({ name, lines }) => [name, ...lines])
       .join();
   };
