@@ -86,6 +86,13 @@ export const EXTENSIONS: Readonly<Record<string, Extension>> = {
   },
 };
 
+/** Whether an extension adds this command, so that advice may name it. */
+export function hasCommand(name: string): boolean {
+  return Object.values(EXTENSIONS).some(({ commands }) =>
+    commands?.some((each) => each.name === name),
+  );
+}
+
 /** Loads the module that implements an extension point. Throws a `UsageError` if there is none. */
 export async function loadExtension<Point extends keyof ExtensionPoints>(
   point: Point,

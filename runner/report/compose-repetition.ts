@@ -1,7 +1,9 @@
 /** How a run can be repeated from its folder: by a command, by a replay, or in its page. */
+
 import { formatCommand } from '../../base/format-command.ts';
 import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
+import { hasCommand } from '../../extensions.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
@@ -20,11 +22,12 @@ function traceCommands(
   hasFailure: boolean,
 ): NextCommand[] {
   const { folder } = paths;
+  const prompt = step(
+    'Open a SQL prompt at the failure',
+    formatCommand('serve', [], { at: `${folder}@failure` }),
+  );
   const closer = [
-    step(
-      'Open a SQL prompt at the failure',
-      formatCommand('serve', [], { at: `${folder}@failure` }),
-    ),
+    ...(hasCommand('serve') ? [prompt] : []),
     step('Find a smaller run that fails', formatCommand('shrink', [folder])),
   ];
   const next = hasFailure
