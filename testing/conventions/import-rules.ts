@@ -271,6 +271,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
     name: 'every-import-resolves',
     severity: 'error',
     from: {},
-    to: { couldNotResolve: true },
+    // The examples import the built package, which has this entry only with its extension.
+    to: { couldNotResolve: true, pathNot: '^wavetank/app$' },
   },
 ];
