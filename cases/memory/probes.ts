@@ -126,12 +126,12 @@ function holding(rows: number): string {
 /** Undefined unless it holds its rows, and has stopped allocating. */
 async function settledMemory(control: PressureSession, id: string): Promise<number | undefined> {
   const sql = `SELECT mem FROM information_schema.processlist WHERE id = ${id}`;
-  const readings: number[] = [];
-  while (readings.length < POLLS) {
+  const samples: number[] = [];
+  while (samples.length < POLLS) {
     await control.execute(PAUSE);
     const bytes = Number((await control.execute(sql)).rows[0]?.[0] ?? 0);
-    if (bytes > 2 ** 20 && readings.at(-1) === bytes && readings.at(-2) === bytes) return bytes;
-    readings.push(bytes);
+    if (bytes > 2 ** 20 && samples.at(-1) === bytes && samples.at(-2) === bytes) return bytes;
+    samples.push(bytes);
   }
   return undefined;
 }
