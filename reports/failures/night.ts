@@ -16,3 +16,7 @@ export function isSameNight(a: NightStamp, b: NightStamp): boolean {
   if (differ(a.commit, b.commit) || differ(a.ciRun, b.ciRun)) return false;
   return Math.abs(Date.parse(a.startedAt) - Date.parse(b.startedAt)) <= NIGHT_MS;
 }
+
+export function earliestFirst(a: NightStamp, b: NightStamp): number {
+  return Number(a.startedAt > b.startedAt) - Number(a.startedAt < b.startedAt);
+}

@@ -6,6 +6,7 @@ import { type Harm, harmsData } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { KnownSince } from '../model/failure-group.ts';
 import { causeKeyOf, relatedKeys } from './cause-key.ts';
+import { earliestFirst } from './night.ts';
 
 /**
  * The failures that have been seen, each part with the first soak that had it. A failure is known
@@ -62,10 +63,6 @@ export class KnownFailures<Since extends Pick<KnownSince, 'startedAt'> = KnownSi
     }
     return latest;
   }
-}
-
-function earliestFirst(a: Pick<KnownSince, 'startedAt'>, b: Pick<KnownSince, 'startedAt'>): number {
-  return Number(a.startedAt > b.startedAt) - Number(a.startedAt < b.startedAt);
 }
 
 /** Earlier releases recorded no site, so their violations stand for all sites. */

@@ -2,6 +2,7 @@
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { causeKeyOf } from '../failures/cause-key.ts';
 import { groupFailures } from '../failures/group.ts';
+import { earliestFirst } from '../failures/night.ts';
 import { describeNovelty, KnownFailures } from '../failures/novelty.ts';
 import { harmsOf, worstFailureFirst } from '../failures/rank.ts';
 import type { FailureGroup, HarmSummary, KnownSince } from '../model/failure-group.ts';
@@ -41,7 +42,7 @@ const DAY_MS = 86_400_000;
 /** Groups and ranks failed runs as a soak does. Both lists are newest first. */
 export function causesOf(runs: readonly IndexedRun[], soaks: readonly IndexedSoak[] = []): Cause[] {
   const all = [...runs.flatMap(savedFailure), ...soaks.flatMap(unsavedFailures)];
-  all.sort((a, b) => Number(a.startedAt < b.startedAt) - Number(a.startedAt > b.startedAt));
+  all.sort((a, b) => earliestFirst(b, a));
   const { failures: lastNight = [], earlierSoaks = 0 } = latestOf({ runs, soaks }) ?? {};
   const fresh = new KnownFailures<{ readonly startedAt: string }>();
   for (const { violations, knownSince } of lastNight)
@@ -95,8 +96,8 @@ function causeOf(
   failure: ViolationGroup,
   { runOf, ofNight, earlierSoaks, lastDay }: History,
 ): Cause {
-  const alike = [...new Set(failure.flatMap((one) => runOf.get(one) ?? []))].sort(
-    (a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt),
+  const alike = [...new Set(failure.flatMap((one) => runOf.get(one) ?? []))].sort((a, b) =>
+    earliestFirst(b, a),
   );
   const runsOn = (day: number): number =>
     alike.reduce((sum, one) => sum + (dayOf(one) === day ? one.runs : 0), 0);

@@ -2,7 +2,7 @@ import { count } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { describeLead } from '../failures/describe.ts';
 import { groupFailures } from '../failures/group.ts';
-import { isSameNight } from '../failures/night.ts';
+import { earliestFirst, isSameNight } from '../failures/night.ts';
 import { countNovelties } from '../failures/novelty.ts';
 import { harmsOfRun } from '../failures/of-run.ts';
 import { addHarms, worstFailureFirst } from '../failures/rank.ts';
@@ -110,7 +110,7 @@ function mergeFailures(failures: readonly FailureGroup[]): FailureGroup[] {
       const [{ knownSince: _, ...worst }] = alike as [FailureGroup];
       const sinces = alike.flatMap(({ knownSince }) => knownSince ?? []);
       // It is known only since all that it did is known.
-      const [latest] = sinces.sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
+      const [latest] = sinces.sort((a, b) => earliestFirst(b, a));
       return {
         ...worst,
         count: alike.reduce((sum, one) => sum + one.count, 0),

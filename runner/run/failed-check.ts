@@ -12,12 +12,10 @@ import { REPLAY, violationsOfRun } from '../signatures/violations.ts';
 /**
  * The headline of an invalid run; undefined for any other run. What only its recorded replay has
  * seen is left out, because no other run looks for that.
- *
- * @param startUs the time from which `atUs` counts
  */
-export function headlineCheck(summary: RunSummary, startUs = 0): FailedCheck | undefined {
+export function headlineCheck(summary: RunSummary): FailedCheck | undefined {
   const { verdict, violations = [] } = summary;
-  return verdict === 'invalid' ? failedChecksOf(violations, startUs)[0] : undefined;
+  return verdict === 'invalid' ? failedChecksOf(violations, 0)[0] : undefined;
 }
 
 /**

@@ -73,7 +73,7 @@ function isOfEarlierNight(earlier: SoakRecord, record: SoakRecord): boolean {
   return before.length < now.length || !isSameNight(timeOf(earlier), timeOf(record));
 }
 
-function seededDefectsOf({ plan }: SoakRecord): string[] {
+export function seededDefectsOf({ plan }: SoakRecord): string[] {
   return (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
 }
 

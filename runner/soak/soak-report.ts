@@ -14,7 +14,6 @@ import { hasMetKnownPanic } from '../../reports/wording/panics.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { answerFor } from '../report/compose-base.ts';
 import { labelOf } from '../settings/case-name.ts';
-import { NONE } from '../settings/options.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { expectedOfSoak } from './expected-findings.ts';
 import type { Reach, SeedResult } from './results-log.ts';
@@ -29,7 +28,12 @@ import {
   violationsOfSeeds,
 } from './soak-failures.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
-import { type EarlierFailure, notSeenIn, type SoakHistory } from './soak-history.ts';
+import {
+  type EarlierFailure,
+  notSeenIn,
+  type SoakHistory,
+  seededDefectsOf,
+} from './soak-history.ts';
 import { exitCodeOfOutcome, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
 import { targetOfSoak } from './soak-target.ts';
@@ -176,7 +180,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const leftOut = leftOutOfSoak(plan, results);
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const compared = results.filter((result) => result.compared).length;
-  const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
+  const seededDefects = seededDefectsOf(folder.record);
   const { failures, harms } = failuresOfSoak(results, {
     path: folder.path,
     seededDefects,
