@@ -46,8 +46,8 @@
  * (the invariant `memory.baseline`, which cannot be disabled) and reports the peak, with its
  * breakdown by operator, to the observer (`observer.ts`).
  *
- * **Audit** (`audit/statement-audit.ts`). Each operator recomputes its memory usage from its data
- * structures, and the result must equal the bytes in its tracker.
+ * **Audit** (`cluster/checks/memory/statement-audit.ts`). Each operator recomputes its memory usage
+ * from its data structures, and the result must equal the bytes in its tracker.
  *
  * The Go runtime's own memory, and other memory that TiDB does not track, are not simulated. Two
  * behaviours differ from TiDB's. In v5.5 a panic in the spill task crashes TiDB's process, whereas
