@@ -3,7 +3,7 @@ import { freePorts } from '../../../testing/programs/free-ports.ts';
 import { systemProgram } from '../../../testing/programs/system-package.ts';
 import { type Page, pages } from '../pages.ts';
 import { type OutputComparison, type Pace, shortened } from './shortening.ts';
-import { type CommandStep, stepsOf } from './steps.ts';
+import { type CommandStep, excerpt, stepsOf } from './steps.ts';
 import { Terminal } from './terminal.ts';
 
 /** A command of a guide that has run. */
@@ -55,13 +55,4 @@ async function perform(step: CommandStep, terminal: Terminal, pace: Pace): Promi
     output: shown + (exitCode === 0 ? '' : `[exit ${exitCode}]\n`),
     stderr,
   };
-}
-
-/** All of the output if it lacks the lines, so that the comparison shows what came instead. */
-function excerpt(output: string, { excerpt: ends }: CommandStep): string {
-  if (ends === undefined) return output;
-  const lines = output.split('\n');
-  const first = lines.findIndex((line) => line.includes(ends[0]));
-  const last = lines.findIndex((line, i) => i >= first && line.includes(ends[1]));
-  return first < 0 || last < 0 ? output : `${lines.slice(first, last + 1).join('\n')}\n`;
 }

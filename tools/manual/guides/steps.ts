@@ -59,6 +59,15 @@ export function commandsOf(page: string): CommandStep[] {
   return stepsOf(page).filter((step) => step.kind === 'command');
 }
 
+/** All of the output if it lacks the lines, so that the comparison shows what came instead. */
+export function excerpt(output: string, { excerpt: ends }: CommandStep): string {
+  if (ends === undefined) return output;
+  const lines = output.split('\n');
+  const first = lines.findIndex((line) => line.includes(ends[0]));
+  const last = lines.findIndex((line, i) => i >= first && line.includes(ends[1]));
+  return first < 0 || last < 0 ? output : `${lines.slice(first, last + 1).join('\n')}\n`;
+}
+
 /** The page with other output below some of its commands. */
 export function withOutputs(page: string, outputOf: (step: CommandStep) => string): string {
   return commandsOf(page).reduceRight(
