@@ -2,10 +2,10 @@ import { TIDB_DEFECTS, type TidbDefect } from '../../checker/contract/tidb-defec
 import { issueUrl } from '../../reports/bug-report/finding-words.ts';
 import { code, table } from './markdown.ts';
 
-/** The defects of TiDB, each with its script and its public report. */
+/** The defects of TiDB that a reader can reproduce with a script, each with its public report. */
 export function defectTable(): string {
-  const rows = TIDB_DEFECTS.map((one) => [
-    signaturesOf(one),
+  const rows = TIDB_DEFECTS.filter(({ script }) => script !== undefined).map((one) => [
+    linkTo(one),
     one.description,
     versionsOf(one),
     reportOf(one),
@@ -13,9 +13,8 @@ export function defectTable(): string {
   return table(['signature', 'defect', 'versions', 'public report'], rows);
 }
 
-function signaturesOf({ signatures: [first, ...others], script }: TidbDefect): string {
-  const linked = script ? `[${code(first)}](../../examples/tidb-defects/${script})` : code(first);
-  return [linked, ...others.map(code)].join(', ');
+function linkTo({ signatures: [first], script }: TidbDefect): string {
+  return `[${code(first)}](../../examples/tidb-defects/${script})`;
 }
 
 function versionsOf({ since, fixedIn }: TidbDefect): string {

@@ -87,7 +87,7 @@ function readBy(path: AccessPath, choices: Choices, table: Table): QueryStep {
   return { kind: 'query', select, isModelled: true, variants: [], path: hints, isAnalyzed };
 }
 
-/** Avoids the defects of ordered reads that docs/3-reference/tidb-defects.md lists. */
+/** Avoids the defects of ordered reads that `examples/tidb-ordered-reads.sql` shows. */
 function safeDirections(path: AccessPath, { relation }: FromItem, isCovered: boolean): Direction[] {
   const { indexes, where, key } = path;
   const kinds = key.map((at) => relation.columns[at]?.kind);
