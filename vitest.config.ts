@@ -1,6 +1,5 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { EXTENSIONS } from './extensions.ts';
 import { LongFilesFirst } from './testing/setup/file-order.ts';
 import { MissingProgramsReporter } from './testing/setup/missing-programs.ts';
 
@@ -10,6 +9,10 @@ const { TEST_REPORT } = process.env;
 /** Also needed in this process, which loads the global setup. */
 const LOADER = new URL('testing/loader/register.mjs', import.meta.url).href;
 await import(LOADER);
+
+/** Vite would follow a literal path, and bundle all extensions into this file at every start. */
+const TABLE = new URL('extensions.ts', import.meta.url).href;
+const { EXTENSIONS }: typeof import('./extensions.ts') = await import(TABLE);
 
 const HAS_WORKERS_FLAG = process.argv.some((word) => /^--max-?workers/i.test(word));
 
