@@ -39,11 +39,13 @@ describe('a lost transfer beside a harmless known defect', () => {
     expect(printed.split('\n')[0]).toBe('✗ invalid: lost data in seed 4; causes: 1 new, 1 known');
   });
 
-  test('decides its run, and is not attributed to the known defect', () => {
+  test('decides its run, whose evidence does not blame the known defect', () => {
     const { check, headline, violations = [] } = summaryIn(run);
     expect(violations.map(({ rule }) => rule)).toContain('state.pd.accounting');
     expect(check).toMatch(/^ledger\./);
-    expect(headline?.sentence).not.toContain('operators');
+    expect(headline?.evidence?.component).not.toBe('pd');
+    expect(headline?.suspect).toBeUndefined();
+    expect(headline?.sentence).toContain('but sent none of them to the stores');
     expect(violations.filter(({ isTraced, component }) => isTraced && component === 'pd')).toEqual(
       [],
     );

@@ -10,8 +10,8 @@
  * responses near a cause, or all from the start of the run for a symptom. If the replay finds an
  * earlier violation, that violation becomes the headline of the report, and is traced in a second
  * replay. If the replay of a symptom finds none, another violated rule that names a faulty step
- * becomes the headline in the same way. If data was damaged, such a step is reported only as a
- * suspect, unless it shares a transaction or a key with the symptom.
+ * becomes the headline in the same way. If data was damaged, such a step must share a transaction
+ * or a key with the symptom. `traced-link.ts` says what becomes of the others.
  *
  * For a client that does not recover, the replay follows the client's statement, the request that
  * the statement retries, and the lock holder or leader for which that request waits. For a wrong
@@ -63,7 +63,7 @@ import { idEvents, leaderEvents, nodeEvents } from './node-events.ts';
 import { pointEvents } from './point-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
 import { SURROUNDING_STEPS, Surroundings } from './surroundings.ts';
-import { isLinked } from './traced-link.ts';
+import { isLinked, mayExplain } from './traced-link.ts';
 import { transactionEvents } from './transaction-events.ts';
 
 /** More omitted events than this are the retries of a long wait, which nobody reads. */
@@ -99,17 +99,18 @@ export function failureOf(report: RunReport): Failure | undefined {
     headline: { ...headline, evidence: headline.evidence },
     message: report.checks.find(({ name }) => name === firstViolation.check)?.message ?? [],
     atUs: firstViolation.atUs,
-    otherCause: otherCauseIn(report.checks, headline.evidence),
+    otherCause: otherCauseIn(report, headline.evidence),
   };
 }
 
 /** A rule that names the faulty step or, for a symptom without a component, at least its node. */
-function otherCauseIn(checks: RunReport['checks'], own: Evidence): ObservedViolation | undefined {
+function otherCauseIn(report: RunReport, own: Evidence): ObservedViolation | undefined {
   const isWhole = (one: RenderedViolation): one is RenderedViolation & ObservedViolation =>
     one.evidence !== undefined && one.atUs !== undefined && one.message !== undefined;
-  const all = checks
+  const all = report.checks
     .flatMap(violationsOf)
     .filter(isWhole)
+    .filter((step) => mayExplain(own, step, report))
     .sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
   const namesNode = ({ evidence: { component, nodes = [] } }: ObservedViolation): boolean =>
     own.component === 'unknown' && component !== 'unknown' && nodes.length > 0;
@@ -165,12 +166,13 @@ export async function retrace(
   const unexpected = cluster.collector.violations.filter((one) => !isExpected(one));
   const earlier = tracer && earlierViolation(failure, unexpected);
   const plan = culprit && (await explain(cluster, culprit));
-  const found = earlier
+  const isExplained = earlier && isLinked(failure.headline.evidence, earlier.evidence, failure);
+  const found = isExplained
     ? undefined
     : (tracer?.conclude() ?? { retraced: { ops: [], steps: [], rows: [], ...(plan && { plan }) } });
   cluster.stop();
   const isUnexplained = tracer && found?.headline?.evidence?.kind !== 'cause';
-  const cause = earlier ?? (isUnexplained ? failure.otherCause : undefined);
+  const cause = isUnexplained ? (earlier ?? failure.otherCause) : undefined;
   if (cause === undefined) return found;
   const ofCause = failureAt(failure, cause);
   const traced = await retrace({ ...request, failure: ofCause }, drain);
@@ -187,10 +189,11 @@ function earlierViolation(
   failure: Failure,
   violations: readonly ObservedViolation[],
 ): ObservedViolation | undefined {
-  const isLocated = failure.headline.evidence.component !== 'unknown';
-  const first = violations.find(
-    ({ rule, evidence }) => !ranksLast(rule) && (evidence.kind === 'cause' || !isLocated),
-  );
+  const { evidence: own } = failure.headline;
+  const isLocated = own.component !== 'unknown';
+  const first = violations
+    .filter(({ rule, evidence }) => !ranksLast(rule) && (evidence.kind === 'cause' || !isLocated))
+    .find((step) => mayExplain(own, step, failure));
   return first?.atUs !== undefined && first.atUs < failure.atUs ? first : undefined;
 }
 

@@ -1,6 +1,9 @@
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { type Evidence, shareTransaction } from '../../../rules/evidence.ts';
 import { harmsData } from '../../../rules/harm.ts';
+import type { ObservedViolation } from '../../../rules/violation.ts';
+
+type Run = Pick<RunReport, 'summary' | 'keyOperations'>;
 
 /**
  * Whether a faulty step may be called the cause of a symptom. Any defect can precede damage to
@@ -9,7 +12,7 @@ import { harmsData } from '../../../rules/harm.ts';
 export function isLinked(
   symptom: Evidence,
   step: Evidence | undefined,
-  { summary: { violations = [] }, keyOperations }: Pick<RunReport, 'summary' | 'keyOperations'>,
+  { summary: { violations = [] }, keyOperations }: Run,
 ): boolean {
   if (!violations.some(({ harm, isExpected }) => harmsData(harm) && !isExpected)) return true;
   if (symptom.keys?.some((key) => step?.keys?.includes(key))) return true;
@@ -19,4 +22,14 @@ export function isLinked(
     return startTs === undefined ? one : { startTs, ...one };
   });
   return shareTransaction({ ...symptom, transactions }, step);
+}
+
+/**
+ * Whether a faulty step may appear in the evidence of a symptom, as its cause or as a suspect.
+ * Without a link, a violation that the run has reported is a failure of its own. So a suspect is
+ * always a step that only the replay has seen, when it checked the responses outside the sample.
+ */
+export function mayExplain(symptom: Evidence, step: ObservedViolation, run: Run): boolean {
+  const isReported = run.summary.violations?.some(({ rule }) => rule === step.rule) === true;
+  return !isReported || isLinked(symptom, step.evidence, run);
 }
