@@ -4,10 +4,9 @@ import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
-import { targetOf } from '../../runner/settings/target.ts';
+import { canReplay } from '../../runner/soak/failure-links.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { RunFolder } from '../../runner/store/run-folder.ts';
 
 /**
  * Repeats the seed with the worst harm, and resumes an incomplete soak.
@@ -39,15 +38,13 @@ function repeatLine(report: SoakReport, group: FailureGroup, defaultOut?: string
   return `run seed ${first} again${history}: ${command}`;
 }
 
-/** Undefined unless the run is saved, has ended, and has a trace to repeat. */
 function replayOf(
   { index }: SoakReport,
   seed: string,
   run: string,
   defaultOut: string | undefined,
 ): string | undefined {
-  const { options, summary } = ifPossible(() => new RunFolder(run).readRecord()) ?? {};
-  if (!options || !summary || !targetOf(options).isSimulated) return undefined;
+  if (!canReplay(run)) return undefined;
   const isFoundIn = (out: string): boolean =>
     ifPossible(() => resolve(findRun(out, seed).path)) === resolve(run);
   if (defaultOut === undefined) return formatCommand('replay', [run]);

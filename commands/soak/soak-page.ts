@@ -7,7 +7,7 @@ import { linkTo } from '../../reports/html/link.ts';
 import { fillPage, readTemplate } from '../../reports/html/template.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type { RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
-import { linksOfFailures } from '../../runner/soak/failure-links.ts';
+import { linksOfFailures, withReplay } from '../../runner/soak/failure-links.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
@@ -73,7 +73,7 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     rows: rowsOfSoak(report),
     counters: report.counters,
     downtime: report.coverage?.downtime,
-    failures: report.failures.map((group) => withExistingFiles(report, group)),
+    failures: report.failures.map((group) => withReplay(folder, withExistingFiles(report, group))),
     earlierSoaks: report.earlierSoaks ?? 0,
     links: linksOfFailures(report, folder),
     shrunkLinks: shrunkLinksOf(report),

@@ -10,17 +10,29 @@ import { byWorsening, describeFigure, looksWorse } from './comparison-words.ts';
  * @param soaks their names
  */
 export function describeTrend(trends: readonly NightlyTrend[], soaks: readonly string[]): string {
-  const nights = trends
-    .flatMap((trend) => trend.nights.slice(-1))
-    .filter(({ name }) => soaks.includes(name));
+  const nights = lastNightsOf(trends, soaks);
   if (nights.length === 0) return 'cannot tell: no earlier night has figures of the same set-up';
+  const parts = [...describeWorse(nights), ...describeOtherFigures(trends, soaks)];
+  return parts.join('; ') || 'no figure is clearly worse than on the nights before';
+}
+
+/** The clauses of that sentence about the figures that are not clearly worse. */
+export function describeOtherFigures(
+  trends: readonly NightlyTrend[],
+  soaks: readonly string[],
+): string[] {
+  const nights = lastNightsOf(trends, soaks);
   const alone = soaks.filter((soak) => !nights.some(({ name }) => name === soak));
-  const parts = [
-    ...describeWorse(nights),
+  return [
     ...describeUndecided(nights),
     ...(alone.length > 0 ? [`cannot tell for ${alone.join(', ')}: nothing to compare with`] : []),
   ];
-  return parts.join('; ') || 'no figure is clearly worse than on the nights before';
+}
+
+function lastNightsOf(trends: readonly NightlyTrend[], soaks: readonly string[]): TrendNight[] {
+  return trends
+    .flatMap(({ nights }) => nights.slice(-1))
+    .filter(({ name }) => soaks.includes(name));
 }
 
 function describeWorse(nights: readonly TrendNight[]): string[] {

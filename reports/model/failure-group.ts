@@ -72,3 +72,9 @@ export interface KnownSince {
   /** The commit that it tested; absent outside CI. */
   readonly commit?: string;
 }
+
+/** A failure on a page. */
+export interface ShownFailure extends FailureGroup {
+  /** Shell command that repeats the saved run of the first seed; absent if that is not possible. */
+  readonly replay?: string;
+}

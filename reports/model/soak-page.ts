@@ -1,7 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
-import type { FailureGroup } from './failure-group.ts';
+import type { ShownFailure } from './failure-group.ts';
 import type { ResultCounters } from './result-counters.ts';
 import type { Running } from './run-report.ts';
 
@@ -25,7 +25,7 @@ export interface SoakPageData {
   readonly rows: readonly ResultRow[];
   readonly counters?: ResultCounters | undefined;
   /** A failure has `smallest` only if the files of that run exist. */
-  readonly failures: readonly FailureGroup[];
+  readonly failures: readonly ShownFailure[];
   /** Number of soaks with which those were compared. */
   readonly earlierSoaks: number;
   /** The reports of the seeds that those name, by seed; only those that exist. */

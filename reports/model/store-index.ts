@@ -3,7 +3,7 @@ import type { FigureUnit } from '../../checker/figures.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { ComparedFigure } from './comparison.ts';
-import type { FailureGroup, HarmSummary } from './failure-group.ts';
+import type { HarmSummary, ShownFailure } from './failure-group.ts';
 
 /** The data of a store's index page, newest first. */
 export interface StoreIndex {
@@ -91,7 +91,7 @@ export interface IndexedSoak extends Indexed {
   readonly commit?: string;
   readonly harms: readonly HarmSummary[];
   /** The `runDir` of a failure is empty unless the store has that run. */
-  readonly failures: readonly FailureGroup[];
+  readonly failures: readonly ShownFailure[];
   /** Number of soaks with which those were compared. */
   readonly earlierSoaks: number;
   /** The reports of the seeds that those name, by seed; only those that exist. */

@@ -5,6 +5,7 @@
  */
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { formatCommand } from '../../base/format-command.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../drawing/page-data.ts';
 import type { ColumnResult } from '../model/reproduction.ts';
 import { costOf, ISSUE_SUMMARY, outcomeOf } from '../wording/reproduction-outcome.ts';
@@ -39,15 +40,19 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
   const summary = () => [
     <div class="notes">
       <p id="issue">{ISSUE_SUMMARY}</p>
-      {report.quick && <p id="quick">This is the quick scenario. {report.quick.join(' ')}</p>}
     </div>,
     sides((column, picture) => (
       <VersionResult column={column} picture={picture} view={view} reach={reach} />
     )),
     affected && (
       <Card title={`Run the ledger on ${affected.title} again`}>
-        <CopyableCommand command={affected.command} purpose="the next command" />
+        <CopyableCommand command={repeatCommand(affected)} purpose="the next command" />
       </Card>
+    ),
+    report.quick && (
+      <p id="quick" class="footnote">
+        This is the quick scenario. {report.quick.join(' ')}
+      </p>
     ),
   ];
   const statements = () =>
@@ -77,6 +82,11 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       ]}
     />
   );
+}
+
+/** The tab Reproduce has the command with all settings. */
+function repeatCommand({ summary, command }: ColumnResult): string {
+  return summary?.runDir ? formatCommand('replay', [summary.runDir]) : command;
 }
 
 mount<ReproductionPageData>('comparison', (data) => <Page {...data} />);

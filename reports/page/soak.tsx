@@ -70,7 +70,7 @@ function Summary(soak: SoakPageData): JSX.Element {
           <CopyableCommand command={resume} purpose="Continue the soak" />
         </Card>
       )}
-      <Remarks rows={remarks} />
+      <Remarks rows={remarks} tabOfGaps="coverage" />
       <p class="footnote">
         {files.map(([name, link], i) => [i > 0 && ' · ', <a href={link}>{name}</a>])}
       </p>

@@ -6,7 +6,7 @@ import { earliestFirst, isSameNight } from '../failures/night.ts';
 import { countNovelties } from '../failures/novelty.ts';
 import { harmsOfRun } from '../failures/of-run.ts';
 import { addHarms, worstFailureFirst } from '../failures/rank.ts';
-import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
+import type { FailureGroup, HarmSummary, ShownFailure } from '../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 
 const WORST_FIRST: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
@@ -21,7 +21,7 @@ export interface LatestResults {
   /** Start of the night, or of the first soak that had its worst failure; in ISO 8601. */
   readonly since: string;
   /** The distinct failures of its soaks, the worst first. */
-  readonly failures: readonly FailureGroup[];
+  readonly failures: readonly ShownFailure[];
   /** Number of soaks with which those were compared. */
   readonly earlierSoaks: number;
   /** The harms of all its results, the worst first. */
@@ -72,7 +72,7 @@ function rankOf({ verdict }: Result): number {
   return WORST_FIRST.indexOf(verdict);
 }
 
-function failuresOf(result: Result): FailureGroup[] {
+function failuresOf(result: Result): ShownFailure[] {
   return 'seeds' in result ? result.failures.filter(({ isTolerated }) => !isTolerated) : [];
 }
 
@@ -101,13 +101,13 @@ function withExamples(harms: HarmSummary[], failures: readonly FailureGroup[]): 
 }
 
 /** A failure that several soaks of one night had counts once, with all their seeds. */
-function mergeFailures(failures: readonly FailureGroup[]): FailureGroup[] {
+function mergeFailures(failures: readonly ShownFailure[]): ShownFailure[] {
   // Each soak has already found the cause of each of its failures.
   const byCause = new Map(failures.map((failure) => [failure.violations[0], failure]));
   return groupFailures(failures.map(({ violations }) => violations.slice(0, 1)))
     .map((causes) => {
       const alike = causes.flatMap((cause) => byCause.get(cause) ?? []).sort(worstFailureFirst);
-      const [{ knownSince: _, ...worst }] = alike as [FailureGroup];
+      const [{ knownSince: _, ...worst }] = alike as [ShownFailure];
       const sinces = alike.flatMap(({ knownSince }) => knownSince ?? []);
       // It is known only since all that it did is known.
       const [latest] = sinces.sort((a, b) => earliestFirst(b, a));

@@ -82,6 +82,9 @@ export function rowWith(name: string, lines: readonly (string | false | undefine
 /** Further gaps are only counted, and are named in the details. */
 const GAPS_NAMED = 4;
 
+/** Ends the row if it has such gaps. A page has a link in its place. */
+export const IN_THE_REPORT = ' in the report';
+
 /** @param unexercised the checks that had nothing to examine */
 export function notCheckedRow(
   gaps: readonly (string | false | undefined)[],
@@ -92,7 +95,7 @@ export function notCheckedRow(
   // Counting a single one would take as much room as naming it.
   const named = all.length > GAPS_NAMED + 1 ? all.slice(0, GAPS_NAMED) : all;
   const others = all.slice(named.length);
-  const more = others.length === 0 ? [] : [`and ${others.length} more in the report`];
+  const more = others.length === 0 ? [] : [`and ${others.length} more${IN_THE_REPORT}`];
   const details = [
     ...(others.length === 0 ? [] : [`also not checked: ${others.join('; ')}`]),
     ...(unexercised.length === 0

@@ -71,7 +71,8 @@ function figuresOf(
   if (name === 'memory' && memory) {
     const { total, duringFaults } = memory.breaches;
     if (total === 0) return ['No quota breach'];
-    return [counted(total, 'quota breach'), `${count(duringFaults)} of them during a fault`];
+    const note = `all ended cleanly; ${count(duringFaults)} during a fault`;
+    return [counted(total, 'quota breach'), note];
   }
   if (name === 'faults' && faults)
     return [faults.effective === 0 ? 'None' : `${count(faults.effective)} injected`];

@@ -127,6 +127,6 @@ function memory(summary: RunSummary): string {
   const actions = actionCounts(summary).map(
     ([name, times]) => `${nameOfAction(name)} ${count(times)}`,
   );
-  const tracked = `largest statement ${describeLargest(used)}`;
+  const tracked = `one statement used ${describeLargest(used)}`;
   return [tracked, ...actions, harness].join(', ');
 }

@@ -5,10 +5,11 @@ export function nameOfAction(action: string): string {
   return action === 'delegate' ? 'rate-limit exhausted' : action;
 }
 
-/** The largest statement may have had its own quota or none, so it need not have exceeded one. */
+/** The statement may have had its own quota or none, so it need not have exceeded one. */
 export function describeLargest(memory: {
   readonly peakTracked: number;
   readonly quota: number;
 }): string {
-  return `${bytes(memory.peakTracked)} under any quota (the default is ${bytes(memory.quota)})`;
+  const quotas = `the default quota is ${bytes(memory.quota)}, but a session may set another`;
+  return `up to ${bytes(memory.peakTracked)} (${quotas})`;
 }

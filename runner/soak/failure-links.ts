@@ -1,7 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
+import { ifPossible } from '../../base/if-possible.ts';
 import { linkTo } from '../../reports/html/link.ts';
-import { FILES, runsIn } from '../store/run-folder.ts';
+import type { FailureGroup, ShownFailure } from '../../reports/model/failure-group.ts';
+import { targetOf } from '../settings/target.ts';
+import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { SOAK_FILES } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
 
@@ -20,4 +24,17 @@ export function linksOfFailures(
     }),
   );
   return Object.fromEntries(links);
+}
+
+/** Whether a run is saved, has ended, and has a trace to repeat. */
+export function canReplay(run: string): boolean {
+  const { options, summary } = ifPossible(() => new RunFolder(run).readRecord()) ?? {};
+  return options !== undefined && summary !== undefined && targetOf(options).isSimulated;
+}
+
+/** Adds a command that is shorter than the one with all settings of the seed. */
+export function withReplay(soakFolder: string, failure: FailureGroup): ShownFailure {
+  const run = join(soakFolder, failure.runDir);
+  if (failure.runDir === '' || !canReplay(run)) return failure;
+  return { ...failure, replay: formatCommand('replay', [run]) };
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { ifPossible } from '../../base/if-possible.ts';
 import { linkTo } from '../../reports/html/link.ts';
-import type { FailureGroup } from '../../reports/model/failure-group.ts';
+import type { FailureGroup, ShownFailure } from '../../reports/model/failure-group.ts';
 import type { Headline } from '../../reports/model/run-summary.ts';
 import type {
   Indexed,
@@ -17,7 +17,7 @@ import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { signaturesOf } from '../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
-import { linksOfFailures } from './failure-links.ts';
+import { linksOfFailures, withReplay } from './failure-links.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import { describeNotSeen, readSummary } from './soak-history.ts';
 import { rowsOfSoak } from './soak-rows.ts';
@@ -128,11 +128,11 @@ export function indexSoak(out: string, soak: SoakFolder, report = readSummary(so
   };
 }
 
-function indexFailure(soak: SoakFolder, failure: FailureGroup): FailureGroup {
+function indexFailure(soak: SoakFolder, failure: FailureGroup): ShownFailure {
   const { headline, smallest, ...group } = failure;
   const isSaved = group.runDir !== '' && existsSync(soak.file(group.runDir));
   return {
-    ...group,
+    ...(smallest ? group : withReplay(soak.path, group)),
     ...(headline && { headline: withShortEvidence(headline) }),
     violations: group.violations.map(withShortCause),
     runDir: isSaved ? group.runDir : '',
@@ -141,8 +141,15 @@ function indexFailure(soak: SoakFolder, failure: FailureGroup): FailureGroup {
 }
 
 /** The index says what was expected and observed, and links to the rest of the evidence. */
-function withShortEvidence({ sentence, violated, rule, evidence }: Headline): Headline {
-  const stated = { sentence: shortened(sentence, CAUSE_CHARS), violated, rule };
+function withShortEvidence(headline: Headline): Headline {
+  const { sentence, symptom, suspect, violated, rule, evidence } = headline;
+  const stated = {
+    sentence: shortened(sentence, CAUSE_CHARS),
+    ...(symptom && { symptom: shortened(symptom, CAUSE_CHARS) }),
+    ...(suspect && { suspect: shortened(suspect, CAUSE_CHARS) }),
+    violated,
+    rule,
+  };
   if (evidence === undefined) return stated;
   const { kind, component } = evidence;
   const expected = shortened(evidence.expected, CAUSE_CHARS);

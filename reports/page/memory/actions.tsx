@@ -3,6 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { QuotaAction } from '../../model/memory-report.ts';
 import type { RunSummary } from '../../model/run-summary.ts';
+import { nameOfAction } from '../../wording/memory-words.ts';
 import { actionCounts, PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { ENDINGS, type Look, Marked } from './endings.tsx';
@@ -12,7 +13,7 @@ const SPILL = { ...ENDINGS.spilled, name: 'spill' };
 /** Actions with the same effect share an entry in a legend. */
 const LOOKS: Readonly<Record<string, Look>> = {
   'rate-limit': { name: 'rate-limit', colour: '--fits', symbol: '•' },
-  delegate: { name: 'delegate', colour: '--fits', symbol: '◇' },
+  delegate: { name: nameOfAction('delegate'), colour: '--fits', symbol: '◇' },
   spill: SPILL,
   'sort-spill': SPILL,
   'agg-spill': SPILL,
@@ -27,7 +28,7 @@ export function lookOf(action: string): Look {
 
 /** An action with its symbol. `label` replaces its name. */
 export function ActionName({ action, label }: { action: string; label?: string }): JSX.Element {
-  return <Marked {...lookOf(action)} name={label ?? action} />;
+  return <Marked {...lookOf(action)} name={label ?? nameOfAction(action)} />;
 }
 
 /** Each action and how often it was taken. */
@@ -48,5 +49,5 @@ export function percent(part: number, whole: number): string {
 /** `cancel on tidb-0: 40 KiB, 501 % of a quota of 8 KiB`. */
 export function describeAction({ action, node, consumed, quota = 0 }: QuotaAction): string {
   const part = quota > 0 ? `, ${percent(consumed, quota)} of a quota of ${bytes(quota)}` : '';
-  return `${action} on ${node}: ${bytes(consumed)}${part}`;
+  return `${nameOfAction(action)} on ${node}: ${bytes(consumed)}${part}`;
 }

@@ -30,8 +30,14 @@ export function Marked({ name, colour, symbol }: Look): JSX.Element {
   );
 }
 
+interface BreachEndingsProps {
+  readonly breaches: BreachCounts;
+  /** How many of them the chart of a ledger's verifications shows. */
+  readonly ofVerification: number | undefined;
+}
+
 /** The share of each ending among the quota breaches of a run. */
-export function BreachEndings({ breaches }: { readonly breaches: BreachCounts }): JSX.Element {
+export function BreachEndings({ breaches, ofVerification }: BreachEndingsProps): JSX.Element {
   const { total, spilled, cancelled, panicked, interrupted } = breaches;
   const rest = total - spilled - cancelled - panicked - (interrupted ?? 0);
   // Without a count of interruptions, the rest is not known to have completed.
@@ -44,8 +50,10 @@ export function BreachEndings({ breaches }: { readonly breaches: BreachCounts })
     [ENDINGS.panicked, panicked],
   ] as const;
   const occurred = parts.filter(([, times]) => times > 0);
+  const provoked = total - (ofVerification ?? total);
+  const hint = provoked > 0 && `${count(provoked)} were provoked on purpose, in other queries`;
   return (
-    <Card id="endings" title="How the quota breaches ended">
+    <Card id="endings" title="How the quota breaches ended" hint={hint}>
       <div class="shares" aria-hidden="true">
         {occurred.map(([{ colour }, times]) => (
           <i style={{ flexGrow: times, background: `var(${colour})` }} />

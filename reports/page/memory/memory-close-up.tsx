@@ -4,6 +4,7 @@ import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
 import type { Retraced } from '../../model/retraced.ts';
 import { termsIn } from '../../wording/glossary.ts';
+import { nameOfAction } from '../../wording/memory-words.ts';
 import { PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
@@ -38,7 +39,7 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
       : `${bytes(maxConsumed)} not released`
     : bytes(maxConsumed) + part;
   const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
-  const terms = termsIn(worst.actions.map(({ action }) => action).join(' '));
+  const terms = termsIn(worst.actions.map(({ action }) => nameOfAction(action)).join(' '));
   const lines = logs.map(({ line }) => (
     <p>
       <LogText line={line} />

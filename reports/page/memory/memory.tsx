@@ -33,7 +33,7 @@ export function Memory({ report, view }: Run): JSX.Element | undefined {
   const hasProbe = configuration.some(
     ({ name, value }) => name === 'quota-probe' && value === 'on',
   );
-  const others = hasProbe ? '; the quota probe sets lower ones' : '';
+  const others = hasProbe ? '; one client lowers its own, to exceed it on purpose' : '';
   const hint = `Most statements have a quota of ${bytes(quota)}${others}.`;
   return (
     <div id="memory">

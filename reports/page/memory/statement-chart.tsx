@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { clockMs } from '../../../base/virtual-time.ts';
 import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
+import { nameOfAction } from '../../wording/memory-words.ts';
 import { PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { useWidth } from '../parts/use-width.ts';
@@ -11,7 +12,7 @@ import { lookOf } from './actions.tsx';
 const [HEIGHT, TOP, BOTTOM] = [126, 26, 22];
 const [BAR_X, BAR_WIDTH, FIRST_X] = [76, 44, 136];
 /** Width that the label of an action needs. */
-const LABEL_WIDTH = 74;
+const LABEL_WIDTH = 100;
 /** A quota more than this many times the peak is not drawn. */
 const FAR_ABOVE = 20;
 
@@ -106,14 +107,14 @@ function actionMarks({ actions }: WorstStatement, width: number, y: (held: numbe
       y={place.y}
       style={{ fill: `var(${lookOf(action).colour})` }}
     >
-      <title>{`${clockMs(atUs)} ${action}, ${bytes(consumed)}`}</title>
+      <title>{`${clockMs(atUs)} ${nameOfAction(action)}, ${bytes(consumed)}`}</title>
       {lookOf(action).symbol}
     </text>
   ));
   const labels = slots.map((same, slot) => {
     if ((slots.length - 1 - slot) % every !== 0) return null;
     const most = Math.max(...same.map(({ consumed }) => consumed));
-    const name = same[0]?.action;
+    const name = nameOfAction(same[0]?.action ?? '');
     const times = same.length > 1 ? ` ×${same.length}` : '';
     return [
       text(bytes(most), x(slot), y(most) - 10, 'middle', 'outside'),

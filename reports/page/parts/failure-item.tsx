@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import { describeNovelty, NEW } from '../../failures/novelty.ts';
-import type { FailureGroup } from '../../model/failure-group.ts';
+import type { ShownFailure } from '../../model/failure-group.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
 import { formatDay } from '../../wording/dates.ts';
 import { asSentence, short } from '../../wording/wording.ts';
@@ -11,56 +11,90 @@ import { Harms } from './harms.tsx';
 
 interface FailureItemProps {
   readonly id?: string;
-  readonly failure: FailureGroup;
+  readonly failure: ShownFailure;
   /** Number of soaks with which it was compared. */
   readonly earlierSoaks: number;
   /** The reports of its soak, by seed. */
   readonly links: Readonly<Record<string, string>>;
+  /** Folded, with the lesser harms. */
+  readonly details?: ComponentChildren;
   readonly children?: ComponentChildren;
 }
 
-/** One distinct failure of a soak or a night: its cause, its harm, since when, and a command. */
+/** One distinct failure of a soak or a night: its harm, its cause, since when, and a command. */
 export function FailureItem(props: FailureItemProps): JSX.Element {
-  const { failure, earlierSoaks, links, children, ...rest } = props;
-  const { verdict, outcome, count, cause, check, headline, seeds, knownSince, smallest } = failure;
+  const { failure, earlierSoaks, links, details, children, ...rest } = props;
+  const { cause, check, harms, seeds, smallest, replay, command } = failure;
   const [seed = ''] = seeds;
-  const novelty = describeNovelty(knownSince, earlierSoaks);
-  const { evidence } = headline ?? {};
+  const lesser = harms.slice(1);
+  const shortCommand = smallest?.command ?? replay;
   return (
     <article {...rest} class="failure">
-      <div class="standing">
-        <Badge
-          verdict={verdict}
-          label={verdict === outcome ? counted(count, 'seed') : `${outcome} ×${count}`}
-        />
-        {knownSince && (
-          <p class="novelty soft" title={novelty}>
-            since {formatDay(knownSince.startedAt)} <code>{knownSince.commit?.slice(0, 8)}</code>
-          </p>
-        )}
-        {novelty === NEW && <p class="novelty invalid">{NEW}</p>}
-      </div>
+      {standingOf(failure, earlierSoaks)}
       <div>
         <h3>{asSentence(short(cause))}</h3>
-        <Harms failure={failure} links={links} />
-        {evidence && (
-          <p>
-            Expected: <span class="valid">{short(evidence.expected)}</span>. Observed:{' '}
-            <span class="invalid">{short(evidence.observed)}</span>.
+        <Harms failure={failure} harms={harms.slice(0, 1)} links={links} />
+        {explanationOf(failure)}
+        <div class="next">
+          <CopyableCommand command={shortCommand ?? command} purpose={`seed ${seed}`} />
+          <p class="soft">
+            {harms.length === 0 && <code>{check} </code>}
+            {smallest && `Shrunk to ${formatRunSize(smallest.after)}. `}
+            {links[seed] ? (
+              <a href={links[seed]}>Open the report of seed {seed}</a>
+            ) : (
+              `Seed ${seed} has no report here.`
+            )}
           </p>
+        </div>
+        {(details || shortCommand || lesser.length > 0) && (
+          <details>
+            <summary>
+              Details{lesser.length > 0 && `, and ${counted(lesser.length, 'lesser harm')}`}
+            </summary>
+            <Harms failure={failure} harms={lesser} links={links} />
+            {details}
+            {shortCommand && <p>To run all of seed {seed} without its saved files:</p>}
+            {shortCommand && <CopyableCommand command={command} purpose={`all of seed ${seed}`} />}
+          </details>
         )}
-        <p class="soft">
-          {failure.harms.length === 0 && <code>{check} </code>}
-          {smallest && `Shrunk to ${formatRunSize(smallest.after)}. `}
-          {links[seed] ? (
-            <a href={links[seed]}>Open the report of seed {seed}</a>
-          ) : (
-            `Seed ${seed} has no report here.`
-          )}
-        </p>
-        <CopyableCommand command={smallest?.command ?? failure.command} purpose={`seed ${seed}`} />
         {children}
       </div>
     </article>
+  );
+}
+
+function standingOf(failure: ShownFailure, earlierSoaks: number): JSX.Element {
+  const { verdict, outcome, count, knownSince } = failure;
+  const novelty = describeNovelty(knownSince, earlierSoaks);
+  return (
+    <div class="standing">
+      <Badge
+        verdict={verdict}
+        label={verdict === outcome ? counted(count, 'seed') : `${outcome} ×${count}`}
+      />
+      {knownSince && (
+        <p class="novelty soft" title={novelty}>
+          since {formatDay(knownSince.startedAt)} <code>{knownSince.commit?.slice(0, 8)}</code>
+        </p>
+      )}
+      {novelty === NEW && <p class="novelty invalid">{NEW}</p>}
+    </div>
+  );
+}
+
+/** After a replay, the expected and the observed value are those of the step that it found. */
+function explanationOf({ headline, cause }: ShownFailure): JSX.Element | undefined {
+  if (headline?.evidence === undefined) return undefined;
+  const { sentence, symptom, suspect, evidence } = headline;
+  return (
+    <>
+      {symptom !== undefined && sentence !== cause && <p>Probable cause: {short(sentence)}.</p>}
+      {suspect !== undefined && <p>Suspect: {short(suspect)}.</p>}
+      <p>
+        Expected: <span class="valid">{short(evidence.expected)}</span>. Observed:{' '}
+        <span class="invalid">{short(evidence.observed)}</span>.
+      </p>
+    </>
   );
 }

@@ -1,17 +1,18 @@
 import type { JSX } from 'preact';
 import { describeExtent, evidenceOfHarm } from '../../failures/describe.ts';
-import type { FailureGroup } from '../../model/failure-group.ts';
+import type { FailureGroup, HarmSummary } from '../../model/failure-group.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 
 interface HarmsProps {
   readonly failure: FailureGroup;
+  readonly harms: readonly HarmSummary[];
   /** The reports of its soak, by seed. */
   readonly links: Readonly<Record<string, string>>;
 }
 
-/** Each harm of a failure, with a link to its seed unless that is the failure's first. */
-export function Harms({ failure, links }: HarmsProps): JSX.Element {
-  const items = failure.harms.map((harm) => {
+/** Some harms of a failure, each with a link to its seed unless that is the failure's first. */
+export function Harms({ failure, harms, links }: HarmsProps): JSX.Element {
+  const items = harms.map((harm) => {
     const link = harm.seed !== failure.seeds[0] && links[harm.seed ?? ''];
     const extent = asSentence(describeExtent(harm));
     return (

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
+import { IN_THE_REPORT } from '../../summary/result-rows.ts';
 import { asSentence, signed } from '../../wording/wording.ts';
 import { Card } from './card.tsx';
 import { type Term, Terms } from './terms.tsx';
@@ -8,7 +9,13 @@ import { type Term, Terms } from './terms.tsx';
 export function ResultRows({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
   const terms = rows.map(({ name, verdict, lines, details = [] }): Term => {
     const shown = lines.map((line, at) => (
-      <div>{at === 0 && verdict ? <b class={verdict}>{signed(verdict, line)}</b> : line} </div>
+      <div>
+        {at === 0 && verdict ? (
+          <b class={verdict}>{signed(verdict, line)}</b>
+        ) : (
+          line.replace(IN_THE_REPORT, '')
+        )}{' '}
+      </div>
     ));
     return [name, [...shown, details.length > 0 && <div class="soft">{details.join('; ')}</div>]];
   });
@@ -23,10 +30,17 @@ export function RowSigns({ rows }: { readonly rows: readonly ResultRow[] }): JSX
   return <p class="signs">{signs}</p>;
 }
 
+interface RemarksProps {
+  readonly rows: readonly ResultRow[];
+  /** Id of the tab that lists all that was not checked. */
+  readonly tabOfGaps: string;
+}
+
 /** The rows that no tile states, such as what was not checked. */
-export function Remarks({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
+export function Remarks({ rows, tabOfGaps }: RemarksProps): JSX.Element {
   const others = rows.filter(({ name }) => name !== 'not checked');
-  const gaps = rows.find(({ name }) => name === 'not checked');
+  const gaps = rows.find(({ name }) => name === 'not checked')?.lines.join('; ');
+  const listed = gaps?.endsWith(IN_THE_REPORT) && <a href={`#${tabOfGaps}`}>See all</a>;
   return (
     <>
       {others.length > 0 && (
@@ -36,7 +50,9 @@ export function Remarks({ rows }: { readonly rows: readonly ResultRow[] }): JSX.
       )}
       {gaps && (
         <Card id="not-checked" title="Not checked">
-          <p class="soft">{asSentence(gaps.lines.join('; '))}.</p>
+          <p class="soft">
+            {asSentence(gaps.replace(IN_THE_REPORT, ''))}. {listed}
+          </p>
         </Card>
       )}
     </>

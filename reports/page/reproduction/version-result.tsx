@@ -58,7 +58,7 @@ export function VersionResult({ column, picture, view, reach }: VersionResultPro
       {memory && (
         <p class="soft">
           Peak memory {bytes(memory.peakTracked)}, quota {bytes(memory.quota)}
-          {panics && <b class="invalid">; {panics}</b>}
+          {panics && ['; ', <b class="invalid">{panics}</b>]}
         </p>
       )}
       {picture && spec && <Chart spec={spec} report={picture} view={view} />}

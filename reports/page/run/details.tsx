@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
+import { describeLargest } from '../../wording/memory-words.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../wording/recovery.ts';
 import { wordingOf } from '../../wording/target-wording.ts';
 import { bytes, verificationRows } from '../../wording/wording.ts';
@@ -66,9 +67,9 @@ function clusterFacts({ summary: { cluster, memory }, nodes, memory: charted }: 
   }
   // A quota of 0 means that this run tracked no memory.
   if (memory !== undefined && memory.quota !== 0) {
-    terms.push(['largest statement', `${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`]);
+    terms.push(['memory of one statement', describeLargest(memory)]);
     const most = charted?.levels.reduce((peak, { consumed }) => Math.max(peak, consumed), 0);
-    if (most) terms.push(['all statements of a node', `${bytes(most)} at peak`]);
+    if (most) terms.push(['of all on one node', `up to ${bytes(most)}`]);
   }
   return terms;
 }

@@ -22,7 +22,7 @@ export function Notes({ report, shrunk }: Run): JSX.Element {
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
     <span key={name}>
-      <code>{name}</code>, {effect}.{' '}
+      <code>{name}</code> ({effect}).{' '}
     </span>
   ));
   return (

@@ -27,7 +27,7 @@ export function Overview(run: Run): JSX.Element {
   const { report } = run;
   const { summary, contract, commands } = report;
   const { tiles, remarks } = tileRows(rowsOfRun(report), summary.counters);
-  const { breaches } = summary.coverage ?? {};
+  const { breaches, verificationBreaches } = summary.coverage ?? {};
   const [next] = commands;
   return (
     <>
@@ -48,8 +48,10 @@ export function Overview(run: Run): JSX.Element {
           )}
         </div>
         <div>
-          {breaches !== undefined && breaches.total > 0 && <BreachEndings breaches={breaches} />}
-          <Remarks rows={remarks} />
+          {breaches !== undefined && breaches.total > 0 && (
+            <BreachEndings breaches={breaches} ofVerification={verificationBreaches?.total} />
+          )}
+          <Remarks rows={remarks} tabOfGaps="checks" />
         </div>
       </div>
     </>
@@ -78,8 +80,11 @@ function MainChart({ report, operations, view }: Run): JSX.Element | null {
     [view],
   );
   if (sized === undefined) return null;
+  // An aggregation acts at 80 % of the quota, so this time may precede the first mark above it.
+  const atUs = report.remarks?.outgrownAtUs;
+  const hint = atUs !== undefined && `first quota action after ${span(atUs)}`;
   return (
-    <Card id="main-chart" title={title}>
+    <Card id="main-chart" title={title} hint={hint}>
       <Chart spec={sized} report={report} view={own} />
     </Card>
   );
@@ -87,8 +92,7 @@ function MainChart({ report, operations, view }: Run): JSX.Element | null {
 
 function describeGrowth({ remarks, summary }: Run['report']): string {
   const subject = 'The query that sums all balances';
-  const atUs = remarks?.outgrownAtUs;
-  if (atUs !== undefined) return `${subject} outgrew its quota after ${span(atUs)}`;
+  if (remarks?.outgrownAtUs !== undefined) return `${subject} grew into its quota`;
   const hasFitted = summary.coverage?.verificationBreaches?.total === 0;
   return hasFitted ? `${subject} stayed within its quota` : subject;
 }

@@ -6,7 +6,6 @@ import { headlineLines } from '../../text/evidence-text.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 import { Advice } from '../parts/advice.tsx';
 import { Card } from '../parts/card.tsx';
-import { CopyableCommand } from '../parts/copyable-command.tsx';
 import { FailureItem } from '../parts/failure-item.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 
@@ -22,8 +21,8 @@ export function SoakFailures(soak: SoakPageData): JSX.Element | null {
           failure={failure}
           earlierSoaks={earlierSoaks}
           links={links}
+          details={detailsOf(soak, failure, at)}
         >
-          {detailsOf(soak, failure, at)}
           <Advice {...failure} subject={`failure ${at + 1}`} />
         </FailureItem>
       ))}
@@ -58,8 +57,7 @@ function detailsOf(
     return [i > 0 && ', ', link ? <a href={link}>{seed}</a> : seed];
   };
   return (
-    <details>
-      <summary>Evidence and seeds</summary>
+    <>
       {evidence.length > 0 && (
         <ScrollBox label={`Evidence of failure ${at + 1}`}>
           <pre>{evidence.join('\n')}</pre>
@@ -73,7 +71,6 @@ function detailsOf(
       {also.length > 0 && <p>Also reported as {also.join('; ')}</p>}
       {notShrunk && <p>Not shrunk: {notShrunk}</p>}
       {shrunkReport && <a href={shrunkReport}>Open the report of its shrunk run</a>}
-      {smallest && <CopyableCommand command={failure.command} purpose={`all of seed ${first}`} />}
-    </details>
+    </>
   );
 }

@@ -1,9 +1,14 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { byWorsening, formatFigure, looksWorse } from '../../comparison/comparison-words.ts';
-import { describeTrend, describeWorseFigure } from '../../comparison/trend-words.ts';
+import { byWorsening, formatFigure } from '../../comparison/comparison-words.ts';
+import {
+  describeOtherFigures,
+  describeTrend,
+  describeWorseFigure,
+} from '../../comparison/trend-words.ts';
 import type { IndexedSoak, NightlyTrend, TrendNight } from '../../model/store-index.ts';
 import { jobOf } from '../../store-index/night-grid.ts';
+import { formatDay } from '../../wording/dates.ts';
 import { asSentence } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { Tile } from '../parts/tiles.tsx';
@@ -30,7 +35,7 @@ export function Trends(props: TrendsProps): JSX.Element {
   );
 }
 
-/** The figures that were worse on the last night, then those that only look so. */
+/** A tile for each figure that was clearly worse on the last night, and one line for the others. */
 export function ChangedFigures(
   props: TrendsProps & { readonly lastNight: readonly string[] },
 ): JSX.Element | null {
@@ -40,36 +45,32 @@ export function ChangedFigures(
   const changes = trends.flatMap((trend, at) => {
     const last = trend.nights.at(-1);
     if (last === undefined || !lastNight.includes(last.name)) return [];
-    const figures = [...(last.worse?.figures ?? []), ...(last.undecided ?? []).filter(looksWorse)];
-    return figures.map((figure) => ({ figure, trend, title: titles[at] }));
+    return (last.worse?.figures ?? []).map((figure) => ({ figure, trend, title: titles[at] }));
   });
-  if (changes.length === 0)
-    return <p class="footnote">Trend: {describeTrend(trends, lastNight)}.</p>;
-  const rank = ({ figure }: (typeof changes)[number]): number => Number(figure.result !== 'worse');
-  changes.sort((a, b) => rank(a) - rank(b) || byWorsening(a.figure, b.figure));
+  changes.sort((a, b) => byWorsening(a.figure, b.figure));
   const tiles = changes.slice(0, CHANGES_SHOWN).map(({ figure, trend, title }) => {
-    const { name, a, b, unit, result } = figure;
+    const { name, a, b, unit, since } = figure;
     const series = trend.figures.find((one) => one.name === name);
-    const isWorse = result === 'worse';
     return (
-      <Tile
-        label={asSentence(name)}
-        value={formatFigure(b, unit)}
-        verdict={isWorse ? 'invalid' : undefined}
-      >
-        was {formatFigure(a, unit)}; {isWorse ? 'clearly worse' : 'too few samples to be sure'}
+      <Tile label={asSentence(name)} value={formatFigure(b, unit)} verdict="invalid">
+        clearly worse than {formatFigure(a, unit)} {since ? `on ${formatDay(since)}` : 'before'}
         <p>{title}</p>
         {series && <Sparkline figure={series} nights={trend.nights} soaks={soaks} />}
       </Tile>
     );
   });
+  const further = changes.length - tiles.length;
+  const others = [
+    ...(further > 0 ? [`${counted(further, 'further figure')} clearly worse`] : []),
+    ...describeOtherFigures(trends, lastNight),
+  ];
+  const line = changes.length === 0 ? describeTrend(trends, lastNight) : others.join('; ');
   return (
     <div id="changed-figures">
       <div class="tiles">{tiles}</div>
-      {changes.length > CHANGES_SHOWN && (
+      {line && (
         <p class="footnote">
-          The tab <a href="#trends">Trend</a> has{' '}
-          {counted(changes.length - CHANGES_SHOWN, 'further figure')} like these.
+          <a href="#trends">Trend</a>: {line}.
         </p>
       )}
     </div>
