@@ -71,7 +71,7 @@ function figuresOf(
   if (name === 'memory' && memory) {
     const { total, duringFaults } = memory.breaches;
     if (total === 0) return ['No quota breach'];
-    const note = `all ended cleanly; ${count(duringFaults)} during a fault`;
+    const note = `all handled correctly; ${count(duringFaults)} during a fault`;
     return [counted(total, 'quota breach'), note];
   }
   if (name === 'faults' && faults)

@@ -4,6 +4,7 @@ import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { linkTo } from '../../reports/html/link.ts';
 import type { FailureGroup, ShownFailure } from '../../reports/model/failure-group.ts';
+import { portablePath } from '../settings/project-path.ts';
 import { targetOf } from '../settings/target.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { SOAK_FILES } from './soak-folder.ts';
@@ -36,5 +37,5 @@ export function canReplay(run: string): boolean {
 export function withReplay(soakFolder: string, failure: FailureGroup): ShownFailure {
   const run = join(soakFolder, failure.runDir);
   if (failure.runDir === '' || !canReplay(run)) return failure;
-  return { ...failure, replay: formatCommand('replay', [run]) };
+  return { ...failure, replay: formatCommand('replay', [portablePath(run)]) };
 }

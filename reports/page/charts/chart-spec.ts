@@ -10,6 +10,8 @@ export interface ChartLine {
   readonly values: readonly (number | null)[];
   /** A bound rather than a measurement. */
   readonly dashed?: boolean;
+  /** Its last value holds to the end of the axis, so that even a single one is visible. */
+  readonly lasts?: boolean;
   /** Shades the area below it. */
   readonly filled?: boolean;
 }
@@ -21,6 +23,8 @@ export interface ChartMarks {
   readonly colour: string;
   /** A character, so that kinds differ by more than their colour. */
   readonly symbol: string;
+  /** For a rare event that must stand out. */
+  readonly isLarge?: boolean;
   readonly points: readonly { readonly atUs: number; readonly value: number }[];
 }
 

@@ -16,6 +16,8 @@ import {
 /** Below this many points each one is drawn as a dot, because a line would suggest missing data. */
 const DOT_LIMIT = 240;
 
+const DASH = [5, 4];
+
 /** @param width of the area between the margins, in pixels */
 export function plotOptions(spec: ChartSpec, report: Backdrop, width: number): uPlot.Options {
   const linear: uPlot.Scale = { range: (_u, _min, max) => [0, topOf(spec, max) * 1.12] };
@@ -33,7 +35,11 @@ export function plotOptions(spec: ChartSpec, report: Backdrop, width: number): u
     cursor: { show: false },
     hooks: {
       drawClear: [(u) => drawFaults(u, report, spec.hasFaultBands === true)],
-      draw: [(u) => drawMarks(u, spec.marks ?? []), (u) => drawViolation(u, report)],
+      draw: [
+        (u) => prolongLines(u, spec),
+        (u) => drawMarks(u, spec.marks ?? []),
+        (u) => drawViolation(u, report),
+      ],
     },
   };
 }
@@ -51,7 +57,7 @@ function toSeries(line: ChartLine, { kind, stepped }: ChartSpec): uPlot.Series {
   return {
     stroke: colour(line.colour),
     width: 1.25,
-    ...(line.dashed === true && { dash: [5, 4] }),
+    ...(line.dashed === true && { dash: DASH }),
     ...(line.filled === true && { fill: colour('--lead') }),
     ...(steps && { paths: steps }),
     points: { show: kind === 'latency' && measured <= DOT_LIMIT, size: 4 },
@@ -126,6 +132,23 @@ function drawFaults(u: uPlot, report: Backdrop, hasBands: boolean): void {
   u.ctx.restore();
 }
 
+/** uPlot ends a line at its last point. */
+function prolongLines(u: uPlot, { lines, atUs }: ChartSpec): void {
+  const { left, width } = u.bbox;
+  const from = Math.max(left, u.valToPos(atUs.at(-1) ?? 0, 'x', true));
+  for (const line of lines) {
+    const value = line.values.at(-1) ?? null;
+    if (line.lasts !== true || value === null || from >= left + width) continue;
+    const y = u.valToPos(value, 'y', true);
+    u.ctx.save();
+    u.ctx.strokeStyle = colour(line.colour);
+    u.ctx.lineWidth = devicePixelRatio;
+    u.ctx.setLineDash(line.dashed === true ? DASH : []);
+    u.ctx.stroke(new Path2D(`M${from} ${y}H${left + width}`));
+    u.ctx.restore();
+  }
+}
+
 /** Above this many visible marks of a kind, they are drawn smaller. */
 const CROWDED = 80;
 
@@ -140,7 +163,7 @@ function drawMarks(u: uPlot, marks: readonly ChartMarks[]): void {
   u.ctx.textBaseline = 'middle';
   for (const kind of marks) {
     const points = kind.points.filter(isVisible);
-    const size = points.length > CROWDED ? 8 : 12;
+    const size = (points.length > CROWDED ? 8 : 12) * (kind.isLarge === true ? 1.6 : 1);
     u.ctx.font = `bold ${size * devicePixelRatio}px system-ui, sans-serif`;
     u.ctx.fillStyle = colour(kind.colour);
     for (const { atUs, value } of points) {

@@ -11,6 +11,7 @@ export interface Look {
   /** Custom property of the style sheet. */
   readonly colour: string;
   readonly symbol: string;
+  readonly isLarge?: boolean;
 }
 
 export const ENDINGS: Readonly<Record<VerificationEnding, Look>> = {
@@ -18,7 +19,7 @@ export const ENDINGS: Readonly<Record<VerificationEnding, Look>> = {
   spilled: { name: 'spilled to disk', colour: '--spill', symbol: '▼' },
   cancelled: { name: 'cancelled', colour: '--cancel', symbol: '■' },
   interrupted: { name: 'ended by a fault or KILL', colour: '--fault', symbol: '◆' },
-  panicked: { name: 'panicked', colour: '--mark', symbol: '✹' },
+  panicked: { name: 'panicked', colour: '--mark', symbol: '✹', isLarge: true },
 };
 
 /** A name after the symbol of its look. */

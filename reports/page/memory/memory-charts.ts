@@ -159,7 +159,7 @@ export function verificationChart(all: readonly DrawnVerification[]): ChartSpec 
     atUs: all.map(({ atUs }) => atUs),
     stepped: true,
     hasFaultBands: true,
-    lines: [{ name: quotaName, colour: '--ink', dashed: true, values: quotas }],
+    lines: [{ name: quotaName, colour: '--ink', dashed: true, lasts: true, values: quotas }],
     marks: [...kinds].map(([name, same]) => ({
       ...ENDINGS[same[0].endings[0]],
       name,

@@ -107,7 +107,7 @@ function columnsOn(view: View): Columns<PlanOutcome> {
     ['at', 'num', start],
     ['for', 'num tight', (row) => span(faultOf(row).untilUs - faultOf(row).atUs)],
     ['nemesis', 'tight', (row) => faultOf(row).nemesis],
-    ['fault', 'tight', (row) => describeFault(faultOf(row).fault, row.planned?.parameters)],
+    ['fault', 'fault', (row) => describeFault(faultOf(row).fault, row.planned?.parameters)],
     ['target', 'tight', ({ happened, planned }) => happened?.hit ?? planned?.target],
     ['took effect', 'tight', ({ happened }) => (happened ? effectOf(happened) : 'not reached')],
     ['healed', 'tight', ({ happened }) => (happened ? yesNo(happened.healed) : '–')],

@@ -75,8 +75,11 @@ function MainChart({ report, operations, view }: Run): JSX.Element | null {
   const sized = useMemo(() => spec && { ...spec, height: HEIGHT }, [spec]);
   // No verification runs while the cluster recovers, which can take a third of the run.
   const lastUs = sized?.atUs.at(-1) || view.whole.toUs;
+  // Nor does a client run during the setup, which would look like an outage.
+  const workload = report.phases.find(({ name }) => name === 'safety');
+  const fromUs = sized?.kind === 'count' && workload ? workload.fromUs : 0;
   const own = useMemo(
-    () => new View({ fromUs: 0, toUs: Math.min(view.whole.toUs, 1.04 * lastUs) }, view.cursor),
+    () => new View({ fromUs, toUs: Math.min(view.whole.toUs, 1.04 * lastUs) }, view.cursor),
     [view],
   );
   if (sized === undefined) return null;

@@ -69,6 +69,8 @@ const verdictOf = ({ verdict }: IndexedRun | FailedRuns) => <Badge verdict={verd
 const linkTo = (run: IndexedRun, text: string) => <a href={run.report || run.folder}>{text}</a>;
 const seeded = (defects?: string) => defects && <div class="soft">seeded defect: {defects}</div>;
 const soakOf = ({ soak }: IndexedRun) => soak && <span class="soft"> (soak {soak})</span>;
+/** A browser would break a date at its hyphens. */
+const wholeWord = (word: string) => [<b>{word}</b>, ' '];
 const commitOf = ({ commit }: FailedRuns) => commit && <code> {commit}</code>;
 
 const RUN_COLUMNS: Columns<IndexedRun> = [
@@ -98,8 +100,8 @@ function causeCell({ sentence, smallest, latest, novelty }: Cause): JSX.Element 
   const cause = short(sentence);
   return (
     <>
-      {novelty && <b>{novelty}: </b>}
       {smallest ? linkTo(smallest, cause) : cause}
+      {novelty && <p class="last-night">Last night: {novelty.split(' ').map(wholeWord)}</p>}
       {seeded(defects)}
     </>
   );

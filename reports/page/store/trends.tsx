@@ -96,7 +96,9 @@ function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak
     .flatMap((night) => (night.worse ? { night, ...night.worse } : []))
     .reverse();
   const extent = [nights[0], last].map((night?: TrendNight) => night && describeNight(night));
-  const charts = figures.map((figure) => (
+  // By name, so that the downtimes of all faults stand together.
+  const sorted = figures.toSorted((a, b) => b.name.localeCompare(a.name));
+  const charts = sorted.map((figure) => (
     <figure>
       <figcaption>
         {figure.name} <b>{formatFigure(figure.values.at(-1) ?? undefined, figure.unit)}</b>
