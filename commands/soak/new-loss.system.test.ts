@@ -1,12 +1,16 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { shareBrowser } from '../../testing/programs/shared-browser.ts';
+
+const withPage = shareBrowser();
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-new-loss-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -50,6 +54,19 @@ describe('a lost transfer beside a harmless known defect', () => {
       [],
     );
   });
+
+  test.each(['soak/second/report.html', 'index.html'])(
+    'has its own cause and a short command in %s',
+    async (file) => {
+      await withPage(async (page) => {
+        await page.goto(pathToFileURL(join(folder, 'store', file)).href);
+        const shown = await page.locator('.failure').first().innerText();
+        expect(shown).toContain('but sent none of them to the stores');
+        expect(shown).toContain('npx wavetank replay store/soak/second/runs/4/ledger/');
+        expect(shown).not.toContain('--nemesis');
+      });
+    },
+  );
 
   test('has appeared in the comparison of the two nights', async () => {
     const soaks = ['store/soak/first', 'store/soak/second'];
