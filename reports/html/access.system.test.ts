@@ -148,6 +148,7 @@ it('regressions lead, accepted findings are folded, and the matrix fits a screen
       expect.stringMatching(/other\.Frame.*known: issue 7$/),
     ]);
     expect(await page.locator('#accepted > summary').textContent()).toContain('1 expected');
+    await page.getByRole('link', { name: /^See all \d+ operators/ }).click();
     expect((await page.locator('#coverage').boundingBox())?.height).toBeLessThan(900);
     expect(await page.locator('.matrix tbody tr').count()).toBe(MEMORY_OPERATORS.length);
   });

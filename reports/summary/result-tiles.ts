@@ -53,8 +53,9 @@ function tileOf(row: ResultRow, counters: TileCounters): ResultTile | undefined 
   return { name, verdict, value, note: verdict === 'valid' ? (note ?? '') : besides(value, line) };
 }
 
-/** What a line says after the figure with which it may begin. */
+/** What a line says apart from the figure with which it may begin or end. */
 function besides(value: string, line: string): string {
+  if (line.endsWith(`; ${value}`)) return line.slice(0, -`; ${value}`.length);
   const rest = line.toLowerCase().startsWith(value.toLowerCase()) ? line.slice(value.length) : line;
   return rest.replace(/^; /, '');
 }

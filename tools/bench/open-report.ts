@@ -1,10 +1,14 @@
-/** `npm run bench:report -- <report.html>`: the size of a page, and its time to open. */
+/**
+ * `npm run bench:report -- <page>…`: the size of each page, and the median time until its first
+ * screen is drawn. Several pages are opened in turn, so that a busy machine slows them alike.
+ */
 import { statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
+import { median } from 'simple-statistics';
 import { startBrowser } from '../../testing/programs/browser.ts';
 
-const ROUNDS = 5;
+const ROUNDS = 9;
 
 /** Runs in the page: gives the time of the first frame with the headline and all charts. */
 const WHEN_DRAWN = `window.drawn = new Promise((resolve) => {
@@ -33,17 +37,23 @@ async function open(browser: Browser, path: string): Promise<{ wallMs: number; c
   };
 }
 
-const [, , path] = process.argv;
-if (path === undefined) throw new Error('usage: npm run bench:report -- <report.html>');
-process.stdout.write(`${path}: ${(statSync(path).size / 1e6).toFixed(2)} MB\n`);
+const paths = process.argv.slice(2);
+if (paths.length === 0) throw new Error('usage: npm run bench:report -- <page>…');
+const pages = paths.map((path) => ({ path, wall: [] as number[], cpu: [] as number[] }));
 const browser = await startBrowser();
 try {
   for (let round = 0; round < ROUNDS; round++) {
-    const { wallMs, cpuMs } = await open(browser, path);
-    process.stdout.write(
-      `drawn after ${Math.round(wallMs)} ms, with ${Math.round(cpuMs)} ms of CPU\n`,
-    );
+    for (const { path, wall, cpu } of pages) {
+      const { wallMs, cpuMs } = await open(browser, path);
+      wall.push(wallMs);
+      cpu.push(cpuMs);
+    }
   }
 } finally {
   await browser.close();
+}
+for (const { path, wall, cpu } of pages) {
+  const size = `${(statSync(path).size / 1e6).toFixed(2)} MB`;
+  const times = `${Math.round(median(wall))} ms, with ${Math.round(median(cpu))} ms of CPU`;
+  process.stdout.write(`${path}: ${size}, drawn after ${times}\n`);
 }

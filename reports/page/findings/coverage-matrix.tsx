@@ -1,5 +1,5 @@
-import type { JSX } from 'preact';
-import { count } from '../../../base/counted.ts';
+import type { ComponentChildren, JSX } from 'preact';
+import { count, counted } from '../../../base/counted.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import type { MatrixCell } from '../../../checker/contract/coverage-matrix.ts';
 import type { ContractSummary } from '../../../checker/quota/run-contract.ts';
@@ -27,6 +27,7 @@ export function CoverageMatrix({
     return (
       <button
         type="button"
+        class={findings[at]?.isExpected ? 'soft' : 'invalid'}
         title={signature}
         aria-label={`#${at + 1} ${signature}`}
         onClick={() => goTo(findings[at]?.name ?? '')}
@@ -62,15 +63,9 @@ export function CoverageMatrix({
       <p>
         {describeLastNew(matrix)} {describeGrowth(matrix, lengthUs)}
       </p>
-      <div class="ending-legend soft">
-        {ENDINGS.map((ending) => (
-          <span key={ending}>
-            <i class={`ending-${ending}`} />
-            {ending}
-          </span>
-        ))}
-        <span>Point at a bar for its counts.{findings.length > 0 && ' #1 is a finding.'}</span>
-      </div>
+      {legendWith(
+        `Point at a bar for its counts.${findings.length > 0 ? ' #1 is a finding.' : ''}`,
+      )}
       <ScrollBox label="Coverage matrix">
         <Table class="matrix" columns={columns} rows={rows} />
       </ScrollBox>
@@ -78,6 +73,48 @@ export function CoverageMatrix({
         <p class="soft">In no plan: {unreachedOperators.join(', ')}.</p>
       )}
     </Card>
+  );
+}
+
+/** The operators whose memory grows with their input. */
+const HOLDERS = ['HashAgg', 'HashJoin', 'MergeJoin', 'Sort', 'TopN', 'Window', 'CTE', 'Apply'];
+
+/** The matrix in brief, for a first screen: the main operators, with all events together. */
+export function OperatorEndings({ matrix }: Pick<ContractSummary, 'matrix'>): JSX.Element {
+  const cellsOf = (name: string) => matrix.filter(({ operator }) => operator === name);
+  const operators = counted(groupBy(matrix, ({ operator }) => operator).size, 'operator');
+  return (
+    <Card
+      id="main-chart"
+      title="How generated statements ended under memory pressure"
+      hint="by an operator in their plan"
+    >
+      {legendWith(<a href="#coverage">See all {operators}</a>)}
+      <dl class="operator-endings">
+        {HOLDERS.map((name) => (
+          <div>
+            <dt>{name}</dt>
+            <dd>
+              <Endings cells={cellsOf(name)} />
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </Card>
+  );
+}
+
+function legendWith(remark: ComponentChildren): JSX.Element {
+  return (
+    <div class="ending-legend soft">
+      {ENDINGS.map((ending) => (
+        <span key={ending}>
+          <i class={`ending-${ending}`} />
+          {ending}
+        </span>
+      ))}
+      <span>{remark}</span>
+    </div>
   );
 }
 
@@ -96,7 +133,7 @@ function Endings({ cells }: { readonly cells: readonly MatrixCell[] }): JSX.Elem
   return (
     <>
       <span class="total">{count(totalOf(cells))}</span>
-      <span class="endings" role="img" title={counts} aria-label={counts}>
+      <span class="endings" role="img" title={counts} aria-label={counts || 'none'}>
         {ENDINGS.filter((name) => groups.has(name)).map((name) => (
           <i
             key={name}

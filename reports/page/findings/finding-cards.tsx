@@ -34,14 +34,22 @@ export function FindingCards({ findings: all, origin }: FindingsProps): JSX.Elem
     ];
   const failing = all.filter(({ isExpected }) => !isExpected);
   const accepted = all.filter(({ isExpected }) => isExpected);
-  const kinds = [...groupBy(accepted, standingOf)].map(([name, { length }]) => `${length} ${name}`);
+  const standings = [...groupBy(accepted, standingOf)].map(
+    ([name, { length }]) => `${length} ${name}`,
+  );
+  const kinds = [...groupBy(accepted, ({ kind }) => kind)].map(
+    ([kind, { length }]) => `${length} × ${kind}`,
+  );
   const rank = (finding: ContractFinding): number => Number(standingOf(finding) !== 'regression');
   return (
     <div class="finding-cards">
       {listOf(failing.toSorted((a, b) => rank(a) - rank(b)))}
       {accepted.length > 0 && (
         <details id="accepted">
-          <summary>Findings that do not fail the run: {kinds.join(', ')}</summary>
+          <summary>
+            Findings that do not fail the run: {standings.join(', ')}{' '}
+            <span class="soft">({kinds.join(', ')})</span>
+          </summary>
           {listOf(accepted)}
         </details>
       )}
@@ -75,8 +83,8 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
     </>
   );
   const terms: (Term | false)[] = [
-    ['expected', <span class="expected">{expected}</span>],
-    ['observed', <span class="observed">{observed}</span>],
+    ['expected', <span class="valid">{expected}</span>],
+    ['observed', <span class="invalid">{observed}</span>],
     sql !== '' && ['statement', <code>{sql}</code>],
     finding.label !== undefined && ['base', describeLabel(finding.label)],
     trigger !== undefined && ['trigger', trigger],

@@ -1,6 +1,5 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { SECOND_US } from '../../../base/time-units.ts';
 import { span } from '../../../base/virtual-time.ts';
 import { busiest } from '../../drawing/page-data.ts';
 import { drawnVerifications } from '../../drawing/verifications.ts';
@@ -8,7 +7,7 @@ import { tileRows } from '../../summary/result-tiles.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
 import { Chart } from '../charts/chart.tsx';
 import { throughputChart } from '../charts/operation-charts.tsx';
-import { CoverageMatrix } from '../findings/coverage-matrix.tsx';
+import { OperatorEndings } from '../findings/coverage-matrix.tsx';
 import { BreachEndings } from '../memory/endings.tsx';
 import { verificationChart } from '../memory/memory-charts.ts';
 import type { Run } from '../open-run.ts';
@@ -36,8 +35,8 @@ export function Overview(run: Run): JSX.Element {
       <Findings {...run} />
       <div class="columns">
         <div>
-          {contract && leadsWithCoverage(report) ? (
-            <CoverageMatrix {...contract} lengthUs={summary.simulatedSeconds * SECOND_US} />
+          {contract && isSearch(report) ? (
+            <OperatorEndings {...contract} />
           ) : (
             <MainChart {...run} />
           )}
@@ -58,8 +57,8 @@ export function Overview(run: Run): JSX.Element {
   );
 }
 
-/** In the ledger the search is one client of many, so its matrix is not the main picture. */
-export function leadsWithCoverage({ summary, contract }: Run['report']): boolean {
+/** In the ledger the search is one client of many, so its statements are not the main picture. */
+function isSearch({ summary, contract }: Run['report']): boolean {
   const isLedger = summary.coverage?.verificationBreaches !== undefined;
   return !isLedger && (contract?.matrix.length ?? 0) > 0;
 }

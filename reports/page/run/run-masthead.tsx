@@ -1,3 +1,4 @@
+import type { ComparedBuilds } from '../../model/base-comparison.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
 import { leadOfRun } from '../../summary/run-title.ts';
 import { NO_VIOLATION, standingOf } from '../../summary/standing.ts';
@@ -37,8 +38,15 @@ export function mastheadOf({ report }: Run): Omit<MastheadProps, 'shortcuts'> {
       isSymptomUnsaid && <p class="symptom">Symptom: {short(symptom)}.</p>,
       suspect !== undefined && <p class="symptom">Suspect: {short(suspect)}.</p>,
       `${asSentence(targetName(summary))} · ${lengthOfRun(summary).brief}`,
+      summary.base && describeCommits(summary.base),
     ],
   };
+}
+
+/** Two builds of one version differ only by their commits. */
+function describeCommits({ build, base }: ComparedBuilds): string | undefined {
+  if (build.commit === undefined || base.commit === undefined) return undefined;
+  return ` · commit ${build.commit.slice(0, 10)}, against the base ${base.commit.slice(0, 10)}`;
 }
 
 /** The sentence claims only what a row has shown. */

@@ -12,7 +12,7 @@ import { Faults } from './faults.tsx';
 import { Findings } from './findings.tsx';
 import { Money } from './ledger-progress.tsx';
 import { Logs } from './logs.tsx';
-import { leadsWithCoverage, Overview } from './overview.tsx';
+import { Overview } from './overview.tsx';
 import { hasClusterSection, RealCluster } from './real-cluster.tsx';
 import { hasRecoverySection, Recovery } from './recovery.tsx';
 import { Reproduce } from './reproduce.tsx';
@@ -59,7 +59,7 @@ export function tabsOf(run: Run): (Tab | false)[] {
         <Errors {...run} />,
       ],
     },
-    memoryTab(run, isFailure),
+    memoryTab(run),
     clusterTab(run, isFailure),
     log.logs.length > 0 && { id: 'logs', label: 'Logs', draw: () => <Logs {...run} /> },
     { id: 'checks', label: 'Checks', draw: () => <Checks {...run} hasRows={!isFailure} /> },
@@ -73,11 +73,10 @@ export function tabsOf(run: Run): (Tab | false)[] {
   ];
 }
 
-function memoryTab(run: Run, isFailure: boolean): Tab | false {
+function memoryTab(run: Run): Tab | false {
   const { report } = run;
   const { contract, summary } = report;
-  const hasCoverage =
-    (contract?.matrix.length ?? 0) > 0 && (isFailure || !leadsWithCoverage(report));
+  const hasCoverage = (contract?.matrix.length ?? 0) > 0;
   return (
     (hasMemorySection(report) || hasCoverage) && {
       id: 'memory',
