@@ -14,6 +14,7 @@ import { sampleReport } from '../../testing/samples/sample-report.ts';
 import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
 import { buildPage } from '../../tools/build/build-page.ts';
 import type { RunReport } from '../model/run-report.ts';
+import { comparisonOf } from '../wording/base-answer.ts';
 import { renderHtml } from './html.ts';
 import { renderReproductionHtml } from './reproduction-html.ts';
 
@@ -144,12 +145,31 @@ it('regressions lead, accepted findings are folded, and the matrix fits a screen
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
     expect(await page.locator('.findings-table tbody tr:visible').allTextContents()).toEqual([
       expect.stringMatching(/new\.Frame.*regression$/),
-      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*new$/),
-      expect.stringMatching(/other\.Frame.*known: issue 7$/),
+      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*not compared$/),
+      expect.stringMatching(/other\.Frame.*not compared, known: issue 7$/),
     ]);
     expect(await page.locator('#accepted > summary').textContent()).toContain('1 expected');
     await page.getByRole('link', { name: /^See all \d+ operators/ }).click();
     expect((await page.locator('#coverage').boundingBox())?.height).toBeLessThan(900);
     expect(await page.locator('.matrix tbody tr').count()).toBe(MEMORY_OPERATORS.length);
+  });
+});
+
+it('a run with a regression opens with that answer, and then states its failure', async () => {
+  const report = sampleFailure();
+  const builds = { build: { path: 'new', commit: 'aaa' }, base: { path: 'old', commit: 'bbb' } };
+  const rates = { build: { failed: 5, of: 5 }, base: { failed: 0, of: 5 } };
+  const label = { fails: true, repeatedBy: 'script', reason: '', ...rates } as const;
+  const labels = [
+    { ...label, name: 'regression' },
+    { ...label, name: 'inherited', fails: false },
+  ] as const;
+  const summary = { ...report.summary, base: comparisonOf(builds, labels, false) };
+  writeFileSync(join(folder, 'base.html'), renderHtml({ ...report, summary }, await buildPage()));
+  await on('base', {}, async (page) => {
+    expect(await page.locator('h1').textContent()).toBe('1 regression against bbb');
+    expect(await page.locator('#base').textContent()).toBe('1 finding is inherited.');
+    expect(await page.locator('.context .symptom').count()).toBeGreaterThan(0);
+    expect(await page.locator('.context').textContent()).toContain('commit aaa, against the base');
   });
 });

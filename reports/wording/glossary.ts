@@ -22,6 +22,7 @@ const GLOSSARY: readonly Entry[] = [
   ['liveness', 'the phase after the faults, in which every client must succeed', /^liveness$/m],
   ['seeded defect', 'a deliberate bug in the simulated cluster, turned on with --bug'],
   ['inherited', 'the base build has this finding too, so it is no regression'],
+  ['unconfirmed', 'the repetitions show neither a regression nor that the base has the finding'],
   ['shrunk', 'reduced to the smallest run that has the same failure'],
 ];
 

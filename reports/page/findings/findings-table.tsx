@@ -24,18 +24,19 @@ const REPEATS = [
   'num tight',
   ({ rate }: ContractFinding) => rate && `${rate.failed} of ${rate.of}`,
 ] as const;
-const STATUS = ['status', 'tight', (finding: ContractFinding) => <Status {...finding} />] as const;
 
 /** A row for each finding, with its trigger and a link to its card. */
 export function FindingsTable({ findings, all, origin }: FindingsTableProps): JSX.Element {
   const hasStanding = findings.some((finding) => standingOf(finding) !== '');
+  const hasBase = all.some(({ label }) => label);
+  const status = ['status', 'status', (one: ContractFinding) => statusOf(one, hasBase)] as const;
   const columns: Columns<ContractFinding> = [
     ['#', 'num', (finding) => all.indexOf(finding) + 1],
     ['finding', 'signature', (finding) => <CardLink {...finding} />],
     ['trigger', 'trigger', (finding) => triggerOf(finding) ?? 'unknown'],
     ['seen', 'num', (finding) => count(finding.count)],
     // The simulation has none of TiDB's defects, and measures no rate.
-    ...(origin.isSimulated ? [hasStanding && STATUS] : [REPEATS, STATUS]),
+    ...(origin.isSimulated ? [hasStanding && status] : [REPEATS, status]),
   ];
   return (
     <ScrollBox label="Findings and their triggers">
@@ -57,9 +58,10 @@ export function standingOf({ label, isExpected }: ContractFinding): string {
   return label?.name ?? (isExpected ? 'expected' : '');
 }
 
-function Status(finding: ContractFinding): JSX.Element {
+function statusOf(finding: ContractFinding, hasBase: boolean): JSX.Element {
   const { isExpected, knownDefect, regression } = finding;
-  const standing = standingOf(finding) || (knownDefect ? '' : (regression ?? 'new'));
+  const novelty = knownDefect ? '' : (regression ?? 'new');
+  const standing = standingOf(finding) || (hasBase ? 'not compared' : novelty);
   const stated = isExpected ? standing : <b class="invalid">{standing}</b>;
   if (knownDefect === undefined) return <span>{stated}</span>;
   const { issue, description } = knownDefect;

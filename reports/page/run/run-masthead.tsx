@@ -1,3 +1,4 @@
+import type { JSX } from 'preact';
 import type { ComparedBuilds } from '../../model/base-comparison.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
 import { leadOfRun } from '../../summary/run-title.ts';
@@ -16,36 +17,42 @@ export function mastheadOf({ report }: Run): Omit<MastheadProps, 'shortcuts'> {
   const { symptom = '', suspect } = headline ?? {};
   const isSymptomUnsaid = symptom !== '' && !harms.some((one) => one.sentence.startsWith(symptom));
   const isHarmOnTile = isFinding && harms.length === 1 && verdict === 'invalid';
-  // A run that passes against a base is asked only whether it has a regression.
-  const answer = summary.base?.answer;
   const own = sentence === NO_VIOLATION ? describeSuccess(report) : sentence;
-  const stated = verdict === 'valid' ? (answer ?? own) : own;
+  const stated = relation ? `${relation}: ${own}` : own;
+  const worse = harms.map((one) => (isHarmOnTile ? one.sentence : `${one.harm}: ${one.sentence}`));
+  const { base } = summary;
+  const top = { trail: [summary.case, `seed ${summary.seed}`], verdict };
+  const evidence = [
+    isSymptomUnsaid && line(`symptom: ${symptom}`),
+    suspect !== undefined && line(`suspect: ${suspect}`),
+  ];
+  const tested = [
+    `${asSentence(targetName(summary))} · ${lengthOfRun(summary).brief}`,
+    base && describeCommits(base),
+  ];
+  // A run against a base is asked whether it has a regression, so that answer leads if it decides.
+  if (base !== undefined && (verdict === 'valid' || base.regressions > 0)) {
+    const [answer = '', ...others] = base.answer.split('; ');
+    const worst = [...worse, ...(verdict === 'valid' ? [] : [stated])];
+    const rest = others.length > 0 && <p id="base">{asSentence(others.join('; '))}.</p>;
+    return { ...top, headline: answer, context: [worst.map(line), evidence, rest, tested] };
+  }
   return {
-    trail: [summary.case, `seed ${summary.seed}`],
-    verdict,
-    lead: harms.map((one) => (
-      <p class="harm">
-        {asSentence(short(isHarmOnTile ? one.sentence : `${one.harm}: ${one.sentence}`))}
-      </p>
-    )),
-    headline: relation ? `${relation}: ${stated}` : stated,
-    context: [
-      answer !== undefined && answer !== stated && (
-        <p id="base" class="symptom">
-          <b>{asSentence(answer)}.</b>
-        </p>
-      ),
-      isSymptomUnsaid && <p class="symptom">Symptom: {short(symptom)}.</p>,
-      suspect !== undefined && <p class="symptom">Suspect: {short(suspect)}.</p>,
-      `${asSentence(targetName(summary))} · ${lengthOfRun(summary).brief}`,
-      summary.base && describeCommits(summary.base),
-    ],
+    ...top,
+    lead: worse.map((text) => <p class="harm">{asSentence(short(text))}</p>),
+    headline: stated,
+    context: [base && line(base.answer), evidence, tested],
   };
+}
+
+function line(text: string): JSX.Element {
+  return <p class="symptom">{asSentence(short(text))}.</p>;
 }
 
 /** Two builds of one version differ only by their commits. */
 function describeCommits({ build, base }: ComparedBuilds): string | undefined {
   if (build.commit === undefined || base.commit === undefined) return undefined;
+  if (build.commit === base.commit) return undefined;
   return ` · commit ${build.commit.slice(0, 10)}, against the base ${base.commit.slice(0, 10)}`;
 }
 
