@@ -1,19 +1,15 @@
 import { copyFileSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../package-root.ts';
-import { findProgram } from '../../runner/settings/find-program.ts';
 import { TestMachine } from '../../testing/commands/machine.ts';
 import { imitateTidb, initialized } from '../../testing/commands/workflow-steps.ts';
-import { systemProgram } from '../../testing/programs/system-package.ts';
+import { condaProgram } from '../../testing/programs/system-package.ts';
 
 test('all workflows pass actionlint, with ShellCheck', async () => {
-  const tools = join(tmpdir(), 'wavetank-actionlint', 'bin');
-  const [actionlint = '', shellcheck] = ['actionlint', 'shellcheck'].map(
-    (name) => findProgram(join(tools, name)) ?? systemProgram(name, name),
-  );
+  const actionlint = condaProgram('actionlint');
+  const shellcheck = condaProgram('shellcheck', 'actionlint');
   const [tidb, withCase] = [new TestMachine(), new TestMachine()];
   imitateTidb(tidb.folder);
   copyFileSync(join(packageRoot(), 'examples/tickets.mjs'), join(withCase.folder, "my case's.mjs"));

@@ -1,4 +1,5 @@
-import { delimiter } from 'node:path';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
 import { findProgram as findOnPath } from '../../runner/settings/find-program.ts';
 
 /** Debian installs servers outside an ordinary user's PATH. */
@@ -19,6 +20,14 @@ export function findProgram(name: string): string | undefined {
 export function systemProgram(name: string, packageName: string): string {
   const path = findProgram(name);
   if (path === undefined) throw missingPackage(name, packageName);
+  return path;
+}
+
+/** The path of a program from conda-forge, which `.ci/install` puts into this environment. */
+export function condaProgram(name: string, environment = name): string {
+  const prefix = join(tmpdir(), `wavetank-${environment}`);
+  const path = findProgram(join(prefix, 'bin', name)) ?? findProgram(name);
+  if (path === undefined) throw missingProgram(name, '.ci/install');
   return path;
 }
 

@@ -1,0 +1,7 @@
+name: nothing
+description: Stands in for an action whose work the test machine does not need.
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: 'true'
