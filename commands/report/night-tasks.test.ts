@@ -84,6 +84,13 @@ describe('report --night', () => {
     });
   });
 
+  test('says that the failure of a rehearsal has ended with its seeded defect', async () => {
+    beginNight(1);
+    saveNight(store, 1, [lost('acc17 lost a posting')], { bugs: ['sql.insertLost'] });
+    soakOn(2, VALID);
+    expect((await night()).screen).toContain('Not seen since 2026-11-01');
+  });
+
   test('without history says so, and calls nothing new', async () => {
     soakOn(1, VALID, 'all');
     soakOn(1, [lost('acc17 lost a posting')]);

@@ -53,7 +53,10 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
       known.add(violations, isPassedOn ? knownSince : sinceOf(folder));
     }
   }
-  const recent = relevant
+  const recent = earlier
+    .filter(
+      ([{ record: other }]) => isOfEarlierNight(other, record) || isOfOtherCiRun(other, record),
+    )
     .filter(([other]) => isComparable(other.record, record))
     .sort(([a], [b]) => Date.parse(b.record.startedAt) - Date.parse(a.record.startedAt))
     .flatMap(([folder, { failures }]) =>
@@ -71,6 +74,12 @@ function isOfEarlierNight(earlier: SoakRecord, record: SoakRecord): boolean {
   if (!before.every((name) => now.includes(name))) return false;
   const timeOf = ({ startedAt, versions }: SoakRecord): NightStamp => ({ startedAt, ...versions });
   return before.length < now.length || !isSameNight(timeOf(earlier), timeOf(record));
+}
+
+/** CI has reported its failures, also those of a seeded defect, so it also reports their end. */
+function isOfOtherCiRun(earlier: SoakRecord, record: SoakRecord): boolean {
+  const [before, now] = [earlier, record].map(({ versions }) => versions?.ciRun);
+  return before !== undefined && now !== undefined && before !== now;
 }
 
 export function seededDefectsOf({ plan }: SoakRecord): string[] {
