@@ -37,6 +37,7 @@ function builds(base: string): WorkflowStep[] {
     {
       comment: 'Its own cache is renewed only when go.sum changes, so it would soon be stale.',
       uses: 'actions/setup-go@v6',
+      id: 'install-go',
       with: { 'go-version-file': 'go.mod', cache: false },
     },
     { uses: RESTORE_CACHE, id: 'go-cache', with: { ...GO_CACHE, 'restore-keys': GO_CACHE_PREFIX } },
