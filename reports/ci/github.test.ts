@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
-import { githubNoteOfRun } from './github.ts';
+import { githubNoteOfRun, rowsBlock } from './github.ts';
 
 test('a failed run annotates its job with the headline, on one line', () => {
   const report = sampleReport({ verdict: 'invalid' });
@@ -30,6 +30,14 @@ test('a valid run has no annotation', () => {
   const { annotations, summary } = githubNoteOfRun(sampleReport({ verdict: 'valid' }));
   expect(annotations).toBe('');
   expect(summary).toMatch(/^### ✓ valid: ledger/);
+});
+
+test('a row that has only details is left out', () => {
+  const rows = [
+    { name: 'faults', lines: ['none'] },
+    { name: 'errors', lines: [], details: ['9005×2'] },
+  ];
+  expect(rowsBlock(rows)).toBe('- **faults:** none');
 });
 
 test('control characters are made visible, and a command cannot close its code block', () => {

@@ -142,6 +142,7 @@ export function markdown(text: string): string {
 /** The details of a row name internal rules, so only the report has them. */
 export function rowsBlock(rows: readonly ResultRow[]): string {
   return rows
+    .filter(({ lines }) => lines.length > 0)
     .map((row) => `- **${row.name}:** ${linesOfRow(row, false).map(markdown).join('<br>')}`)
     .join('\n');
 }
