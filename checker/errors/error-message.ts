@@ -1,5 +1,8 @@
-/** A stack frame in a source file, with the `?run=` suffix that `load-definitions.ts` appends. */
-const FRAME = /([\w.-]+\.[cm]?[jt]sx?)(?:\?run=\d+)?(:\d+:\d+)\)?$/;
+/**
+ * A stack frame in a source file, with the `?run=` suffix that `load-definitions.ts` appends.
+ * Without the lookbehind, a long word in the message would take quadratic time.
+ */
+const FRAME = /(?<![\w.-])([\w.-]+\.[cm]?[jt]sx?)(?:\?run=\d+)?(:\d+:\d+)\)?$/;
 /** The heading that Node puts above an error in a file that it cannot load. */
 const HEADING = /^\S*?([\w.-]+\.[cm]?[jt]sx?)(?:\?run=\d+)?(:\d+)\n/;
 /** Frames of Node, of dependencies, and of the installed Wavetank bundle. */
