@@ -117,7 +117,8 @@ jobs:
         if: always() && steps.history.outcome != 'skipped'
         env:
           WAVETANK_STEPS: ${{ toJSON(steps) }}
-        run: npx --no -- wavetank report --night --out store
+        run: >-
+          npx --no -- wavetank report --night --out store
       # Without the restored history, this would replace it with an empty one.
       - uses: actions/cache/save@v5
         if: ${{ !cancelled() && steps.history.outcome == 'success' }}
@@ -148,7 +149,8 @@ jobs:
           '"issue=\(.[0].number // "")"' >> "$GITHUB_OUTPUT"
       - name: open an issue
         if: steps.open.outputs.issue == '' && needs.soak.result != 'success'
-        run: gh issue create --title "$TITLE" --body "$BODY"
+        run: >-
+          gh issue create --title "$TITLE" --body "$BODY"
       # One night without a rare failure does not show a fix, so the issue stays open.
       - name: comment on the issue
         if: steps.open.outputs.issue != ''

@@ -44,7 +44,7 @@ export function expression(text: string): string {
 }
 
 /** A command of this length gets its own lines. */
-const LONG_COMMAND = 50;
+const LONG_COMMAND = 40;
 
 export function workflowYaml({ comment, name, on, concurrency, jobs }: Workflow): string {
   const permissions = { contents: 'read' };
