@@ -137,10 +137,11 @@ describe('report --night', () => {
   });
 
   test('lets no cause mention a person, link an issue, or exceed the limit of a body', async () => {
-    soakOn(1, [lost(`@ops: transfer #11 <img src=x> ${'row '.repeat(500_000)}`)]);
+    const references = '@ops: transfer #11, GH-12, https://example.com/a/b/issues/13';
+    soakOn(1, [lost(`${references} <img src=x> ${'row '.repeat(500_000)}`)]);
     const { body, summary } = await night();
     expect(body).toContain('transfer');
-    expect(body).not.toMatch(/@ops|#11|[^\\]<img/);
+    expect(body).not.toMatch(/@ops|#11|GH-12|issues\/13|[^\\]<img/);
     expect(summary.length).toBeLessThan(10_000);
   });
 });

@@ -126,7 +126,9 @@ function artifactBlock({ artifactUrl }: Night): string {
   );
 }
 
-/** In an issue, `@name` notifies a person, and `transfer #11` links to another issue. */
+/** In an issue, `@name` notifies a person, and `#11`, `GH-11` or a URL links to another issue. */
+const REFERENCE = /[@#](?=\w)|(?:\bGH-|\/issues\/|\/pull\/)(?=\d)/gi;
+
 function withoutReferences(block: string): string {
-  return block.startsWith('```') ? block : block.replace(/[@#](?=\w)/g, '$&&#8203;');
+  return block.startsWith('```') ? block : block.replace(REFERENCE, '$&&#8203;');
 }
