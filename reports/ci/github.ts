@@ -91,7 +91,7 @@ function findingBlocks({ contract }: Pick<RunReport, 'contract'>): string[] {
   return blocks.length === 0
     ? []
     : [
-        'To repeat a finding, run its command beside the results folder:',
+        'To repeat a finding, download the results folder of this job, and run beside it:',
         ...blocks.slice(0, FINDINGS_NAMED),
         folded(counted(others.length, 'more finding'), others),
       ];
