@@ -1,26 +1,54 @@
 import { join } from 'node:path';
+import { withLateTraces } from '../../runner/soak/late-traces.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { type EndedSoak, saveSoakReport } from './report-soak.ts';
 import type { ShrinkFailures } from './shrink-failures.ts';
 
-interface Examination extends Omit<ShrinkFailures, 'spentMs'> {
+interface Examination extends Pick<ShrinkFailures, 'jobs' | 'stop' | 'say'> {
   readonly isQuiet: boolean | undefined;
   readonly shrinks: boolean;
 }
 
-/**
- * Replays the failures of a simulated soak. If it also shrinks them, it returns by signature why
- * some were not shrunk.
- */
-export async function examineFailures(
-  request: Examination,
-): Promise<Map<string, string> | undefined> {
-  const { folder, failures, stop, isQuiet, shrinks } = request;
+interface SavedSoak {
+  readonly ended: EndedSoak;
+  readonly report: SoakReport;
+}
+
+/** Replays and shrinks the failures of a simulated soak, and saves what that adds to its report. */
+export async function examineFailures(saved: SavedSoak, request: Examination): Promise<SoakReport> {
   const startedMs = performance.now();
-  const { traceRuns } = await import('../shared/trace-runs.ts');
-  // The summary sends its reader to the seed with the worst harm, too.
-  const saved = failures.flatMap(({ runDir, harms }) => [runDir, harms[0]?.runDir ?? '']);
-  const runs = [...new Set(saved)].flatMap((run) => (run === '' ? [] : join(folder.path, run)));
-  await traceRuns(runs, () => stop.aborted, isQuiet);
-  if (!shrinks) return undefined;
+  const { ended, report } = await traceFailures(saved, request);
+  if (!request.shrinks) return report;
   const { shrinkFailures } = await import('./shrink-failures.ts');
-  return shrinkFailures({ ...request, spentMs: performance.now() - startedMs });
+  const notShrunk = await shrinkFailures({
+    ...request,
+    folder: ended.folder,
+    failures: report.failures,
+    spentMs: performance.now() - startedMs,
+  });
+  return saveSoakReport(ended, notShrunk);
+}
+
+/** A traced cause can regroup the failures, whose new examples are then traced in turn. */
+async function traceFailures(saved: SavedSoak, request: Examination): Promise<SavedSoak> {
+  const { traceRuns } = await import('../shared/trace-runs.ts');
+  const tried = new Set<string>();
+  let { ended, report } = saved;
+  for (;;) {
+    const { folder, end } = ended;
+    const runs = examplesOf(report).filter((run) => !tried.has(run));
+    for (const run of runs) tried.add(run);
+    const paths = runs.map((run) => join(folder.path, run));
+    await traceRuns(paths, () => request.stop.aborted, request.isQuiet);
+    const results = withLateTraces(folder, end.results, runs);
+    if (results === undefined) return { ended, report };
+    ended = { ...ended, end: { ...end, results } };
+    report = saveSoakReport(ended);
+  }
+}
+
+/** The summary sends its reader to the seed with the worst harm, too. */
+function examplesOf({ failures }: SoakReport): string[] {
+  const runs = failures.flatMap(({ runDir, harms }) => [runDir, harms[0]?.runDir ?? '']);
+  return [...new Set(runs)].filter((run) => run !== '');
 }

@@ -3,11 +3,11 @@ import { UsageError } from '../../base/usage-error.ts';
 import { differenceOf, sourceRenames } from '../../runner/soak/plan-files.ts';
 import { relocateRun, renamePaths } from '../../runner/soak/relocate-run.ts';
 import {
+  appendResults,
   elapsedSeconds,
   readResultsLog,
   sortBySeed,
   worstPerSeed,
-  writeResultsLog,
 } from '../../runner/soak/results-log.ts';
 import type { SoakEnd, SoakEnding } from '../../runner/soak/soak.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
@@ -46,7 +46,7 @@ export function mergeSoaks(
     return readResultsLog(source.file(SOAK_FILES.results)).map((one) => renamePaths(one, renames));
   });
   const results = sortBySeed(worstPerSeed(found));
-  writeResultsLog(merged.file(SOAK_FILES.results), results);
+  appendResults(merged.file(SOAK_FILES.results), results);
   for (const source of sources) copyRuns(source, merged);
   const missing = missingShards(sources);
   const endings = missing.length > 0 ? ['stopped' as const] : sources.map(endingOf);

@@ -59,18 +59,17 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.
-  let report = saveSoakReport({ ...resolved, end });
+  const ended = { ...resolved, end };
+  let report = saveSoakReport(ended);
   if (report.failures.length > 0 && target.isSimulated) {
-    const notShrunk = await examineFailures({
-      folder,
-      failures: report.failures,
+    const examination = {
       jobs: resolved.jobs,
       stop: stop.signal,
-      say: (text) => progress.say(text),
+      say: (text: string) => progress.say(text),
       isQuiet: flags.quiet,
       shrinks: flags.shrink !== false && end.ending !== 'failed',
-    });
-    if (notShrunk !== undefined) report = saveSoakReport({ ...resolved, end }, notShrunk);
+    };
+    report = await examineFailures({ ended, report }, examination);
   }
   interrupt.dispose();
   return printSoakReport(report, flags, folder.record.shard);

@@ -6,10 +6,10 @@ import type { Counters } from '../../checker/counters.ts';
 import { ALL_RULES } from '../../checker/rows/catalogue.ts';
 import { describeHarm, HARMS, harmsData } from '../../rules/harm.ts';
 import {
+  appendResults,
   ResultsLog,
   readResultsLog,
   type SeedResult,
-  writeResultsLog,
 } from '../../runner/soak/results-log.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
@@ -153,7 +153,7 @@ test('a soak that was sharded and merged, or resumed, has the same harms and cou
     const shards = parts.map((part, at) => {
       const path = join(out, `shard-${folders++}`);
       const shard = SoakFolder.create(out, path, plan, '1..12', { part: at + 1, of: 2 });
-      writeResultsLog(shard.file(SOAK_FILES.results), part);
+      appendResults(shard.file(SOAK_FILES.results), part);
       return path;
     });
     const merged = mergeSoaks(shards, out, join(out, `merged-${folders++}`));

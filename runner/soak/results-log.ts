@@ -153,8 +153,8 @@ function resultsIn(path: string, bytes: Buffer): SeedResult[] {
   return worstPerSeed(results);
 }
 
-/** Writes the log of a merged soak. */
-export function writeResultsLog(path: string, results: readonly SeedResult[]): void {
+/** Adds to a log that no soak has open, or creates it. */
+export function appendResults(path: string, results: readonly SeedResult[]): void {
   const file = new AppendFile(path);
   for (const result of results) file.append(`${JSON.stringify(result)}\n`);
   file.close();
@@ -182,9 +182,15 @@ export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
       !isWorse &&
       !isFinal(known) &&
       (isFinal(result) || result.simulatedSeconds > known.simulatedSeconds);
-    if (isWorse || isLonger) kept.set(result.seed, result);
+    if (isWorse || isLonger || isRevision(known, result)) kept.set(result.seed, result);
   }
   return [...kept.values()];
+}
+
+/** A saved run is logged again when a late replay has traced its failure. */
+function isRevision(known: SeedResult, later: SeedResult): boolean {
+  const isSameRun = later.runDir !== '' && later.runDir === known.runDir;
+  return isSameRun && later.outcome === known.outcome && later.headline !== undefined;
 }
 
 /** Sorts by seed, because the order in which workers finish is not deterministic. */
