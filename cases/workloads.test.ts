@@ -47,14 +47,14 @@ describe('transactions that read rows without a lock and then write them lose up
   test('which changes the total of a bank', async () => {
     expect(await run('bank', { readLock: 'none' })).toEqual({
       'bank.balances': expect.stringMatching(
-        /^transfer #\d+ overwrote the update of transfer #\d+ .* \(wrong-total × \d+\)$/,
+        /^transfer #\d+ overwrote the update of transfer #\d+ .* \(wrong-total: \d+ anomal.*\)$/,
       ),
     });
   });
 
   test('which shows as a dependency cycle', async () => {
     expect(await run('list-append', { readLock: 'none' })).toEqual({
-      'list-append.isolation': expect.stringMatching(/G-single × \d+/),
+      'list-append.isolation': expect.stringMatching(/G-single: \d+ anomal/),
     });
   });
 

@@ -12,6 +12,12 @@ export type MoneyCounters = {
   readonly otherOperations: number;
 };
 
+/** Not "verifications": after a cancelled one, a scan in slices may have given the total. */
+export function describeSums(verifications: number): string {
+  const times = verifications === 1 ? 'once' : counted(verifications, 'time');
+  return `all balances were summed ${times}`;
+}
+
 /** The row of the ledger's checks. */
 export const MONEY: RunCheck<MoneyCounters> = {
   name: 'money',
@@ -30,7 +36,7 @@ export const MONEY: RunCheck<MoneyCounters> = {
     // Without a total, nothing shows that the money is there.
     const decided = verifications === 0 ? { ...verdicts, undecided: verdicts.runs } : verdicts;
     const details = [
-      `${counted(verifications, 'verification')} summed all balances`,
+      describeSums(verifications),
       ...(unknownCommits > 0
         ? [`${counted(unknownCommits, 'commit')} had an unknown outcome`]
         : []),

@@ -23,7 +23,9 @@ test('the worst anomaly is reported, with the time at which it was seen, and all
     verdict: 'invalid',
     atUs: 40,
     ops: [2],
-    cause: expect.stringMatching(/^operation 2 .* \(negative-balance × 1, wrong-total × 2\)$/),
+    cause: expect.stringMatching(
+      /^operation 2 .* \(negative-balance: 1 anomaly of this type; wrong-total: 2 anomalies .*\)$/,
+    ),
   });
 });
 
@@ -72,7 +74,8 @@ test('the steps of a cycle name their operations', () => {
   expect(checked('list-append', 'txn', transactions)?.cause).toBe(
     'operation 1 saw only part of operation 0: ' +
       'operation 1 read key y when it was empty, without the 1 that operation 0 appended; ' +
-      'operation 1 read the value 1 that operation 0 appended to key x (G-single × 1)',
+      'operation 1 read the value 1 that operation 0 appended to key x ' +
+      '(G-single: 1 anomaly of this type)',
   );
 });
 
@@ -90,7 +93,7 @@ test('a stale read is reported with its predecessor and the concurrent writes', 
   expect(checker.conclude()[0]).toMatchObject({
     cause:
       'operation 2 on key x (read 1) cannot be linearized after operation 1 (write 2) ' +
-      '(not-linearizable × 1)',
+      '(not-linearizable: 1 anomaly of this type)',
     ops: [2, 1, 3],
     atUs: 60,
   });

@@ -1,3 +1,4 @@
+import { counted } from '../../base/counted.ts';
 import { isRuleId, type RuleId } from '../../rules/catalogue/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
@@ -119,7 +120,9 @@ export class WorkloadChecker implements HistoryChecker {
   private checkHistory(collector: CheckCollector, isComplete: boolean): number {
     const { anomalies, problem, succeeded } = this.checker.conclude(isComplete);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
-    const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
+    const names = forbidden.map(
+      ({ name, count }) => `${name}: ${counted(count, 'anomaly')} of this type`,
+    );
     const { operations } = this.checker;
     for (const anomaly of forbidden) {
       if (mayBeMissingWrite(anomaly, this.workload, operations, this.completeUntilUs)) {
@@ -129,7 +132,7 @@ export class WorkloadChecker implements HistoryChecker {
       const traced =
         isComplete && anomaly.name === 'wrong-total' ? this.losses?.explain() : undefined;
       const stated = traced ?? violationOf(anomaly, this.model);
-      const message = say`${stated.message}${{ detail: say` (${names.join(', ')})` }}`;
+      const message = say`${stated.message}${{ detail: say` (${names.join('; ')})` }}`;
       // If the money is all there in the end, only the read was wrong.
       const isOnlyRead = anomaly.name === 'wrong-total' && isComplete && this.losses?.isRightAgain;
       collector.addInOrder(seenAtUs(anomaly, operations), {

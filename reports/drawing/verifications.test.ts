@@ -19,3 +19,15 @@ test.each([
   });
   expect(drawn.map((one) => one.endings)).toEqual([['spilled'], endings]);
 });
+
+test('a verification is drawn when it ended, if the report has that time', () => {
+  const { summary } = sampleReport({ verdict: 'valid', hours: 0.01 });
+  const drawn = drawnVerifications({
+    summary,
+    verificationUsage: [
+      { atUs: 1, endedUs: 15, ending: 'cancelled', quotaBytes: 8 },
+      { atUs: 20, ending: 'spilled', quotaBytes: 8 },
+    ],
+  });
+  expect(drawn.map(({ atUs }) => atUs)).toEqual([15, 20]);
+});

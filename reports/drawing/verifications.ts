@@ -1,11 +1,11 @@
-/** The ledger's verifications, each with the way in which it ended. */
+/** The ledger's verifications, each with when and how it ended. */
 import type { VerificationUsage } from '../model/real-cluster.ts';
 import type { RunReport } from '../model/run-report.ts';
 import { panickedStatement } from '../wording/panics.ts';
 
 export type VerificationEnding = 'completed' | 'spilled' | 'panicked' | 'cancelled' | 'interrupted';
 
-export interface DrawnVerification extends Omit<VerificationUsage, 'ending'> {
+export interface DrawnVerification extends Omit<VerificationUsage, 'ending' | 'endedUs'> {
   /** Several if the report does not tell them apart; the worst is the first. */
   readonly endings: readonly [VerificationEnding, ...VerificationEnding[]];
 }
@@ -24,8 +24,9 @@ export function drawnVerifications(
   const [worst = 'cancelled', ...others] = ERRORS.filter((ending) => breaches?.[ending]);
   const panickedAtUs = panickedStatement(report)?.beganUs;
   const usages = report.realCluster?.verifications ?? report.verificationUsage ?? [];
-  return usages.map(({ ending, ...usage }) => {
-    if (ending !== 'cancelled') return { ...usage, endings: [ending] };
-    return { ...usage, endings: usage.atUs === panickedAtUs ? ['panicked'] : [worst, ...others] };
+  return usages.map(({ ending, endedUs, ...usage }) => {
+    const drawn = { ...usage, atUs: endedUs ?? usage.atUs };
+    if (ending !== 'cancelled') return { ...drawn, endings: [ending] };
+    return { ...drawn, endings: usage.atUs === panickedAtUs ? ['panicked'] : [worst, ...others] };
   });
 }

@@ -144,9 +144,9 @@ describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.htm
 it('regressions lead, accepted findings are folded, and the matrix fits a screen', async () => {
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
     expect(await page.locator('.findings-table tbody tr:visible').allTextContents()).toEqual([
-      expect.stringMatching(/new\.Frame.*regression$/),
-      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*not compared$/),
-      expect.stringMatching(/other\.Frame.*not compared, known: issue 7$/),
+      expect.stringMatching(/^1.*new\.Frame.*regression$/),
+      expect.stringMatching(/^2.*SortExec.*with ORDER BY, read through a cursor.*not compared$/),
+      expect.stringMatching(/^3.*other\.Frame.*not compared, known: issue 7$/),
     ]);
     expect(await page.locator('#accepted > summary').textContent()).toContain('1 expected');
     await page.getByRole('link', { name: /^See all \d+ operators/ }).click();

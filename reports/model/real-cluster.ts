@@ -113,7 +113,10 @@ export interface StoreShare {
 }
 
 export interface VerificationUsage {
+  /** When it began if `endedUs` is present, and on real servers when it ended. */
   readonly atUs: number;
+  /** Absent on real servers, and in the reports of earlier releases. */
+  readonly endedUs?: number;
   readonly ending: 'completed' | 'spilled' | 'cancelled';
   /** 0 if it had none. */
   readonly quotaBytes: number;

@@ -19,7 +19,7 @@ test('a tile has a tick only if its row has one, and otherwise keeps the words o
     COUNTERS,
   );
   expect(tiles.map(({ verdict, value, note }) => [verdict, value, note])).toEqual([
-    ['valid', '9 transfers', '2 verifications summed all balances'],
+    ['valid', '9 transfers', 'all balances were summed 2 times'],
     [undefined, '7 quota breaches', '2 panicked as expected'],
     [undefined, '3 injected', ''],
   ]);
@@ -32,4 +32,12 @@ test.each([
 ] as const)('the tile of a row that is %s says so', (verdict, value) => {
   const { tiles } = tileRows([{ name: 'money', verdict, lines: ['9 transfers'] }], COUNTERS);
   expect(tiles).toMatchObject([{ verdict, value }]);
+});
+
+test('after a cancelled verification, the tile says that a scan may have given a total', () => {
+  const memory = { ...COUNTERS.memory, verification: { total: 2, cancelled: 1 } };
+  const rows = [{ name: 'money', verdict: 'valid', lines: ['9 transfers'] }] as const;
+  expect(tileRows(rows, { ...COUNTERS, memory }).tiles[0]?.note).toBe(
+    'all balances were summed 2 times, by the verification or by a scan',
+  );
 });

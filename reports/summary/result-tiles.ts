@@ -3,7 +3,7 @@ import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultCounters } from '../../checker/rows/faults.ts';
 import type { MemoryCounters } from '../../checker/rows/memory.ts';
-import type { MoneyCounters } from '../../checker/rows/money.ts';
+import { describeSums, type MoneyCounters } from '../../checker/rows/money.ts';
 import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { ResultCounters } from '../model/result-counters.ts';
@@ -66,8 +66,9 @@ function figuresOf(
 ): readonly [value: string, noteIfValid?: string] | undefined {
   if (name === 'workload') return [line];
   if (name === 'money' && money) {
-    const sums = `${counted(money.verifications, 'verification')} summed all balances`;
-    return [counted(money.transfers, 'transfer'), sums];
+    const { cancelled, panicked } = memory?.verification ?? {};
+    const means = cancelled || panicked ? ', by the verification or by a scan' : '';
+    return [counted(money.transfers, 'transfer'), describeSums(money.verifications) + means];
   }
   if (name === 'memory' && memory) {
     const { total, duringFaults } = memory.breaches;

@@ -67,7 +67,7 @@ test("only --verbose has the breakdowns, such as the verification's own breaches
   };
   const [brief, verbose] = [textOf([], changes), textOf([], changes, true).replace(/\s+/g, ' ')];
   for (const detail of [
-    '863 verifications',
+    'all balances were summed 863 times',
     '4 by the verification: 3 spilled, 1 cancelled',
     '1,865 by queries that are meant to exceed their quota: 767 spilled, 1,098 cancelled',
     '1 planned fault had no effect 2 fault points fired',
@@ -155,6 +155,12 @@ test('an undecided check is named, unless a violated invariant has cut it short'
   expect(textOf([check('cluster.invariants', 'invalid'), open])).toContain(
     'undecided    1 check, because the violation ended the run',
   );
+});
+
+test('a run that did not complete says so in words, before its other undecided checks', () => {
+  const text = textOf([check('run.complete', 'unknown'), check('ledger.final-total', 'unknown')]);
+  expect(text).toMatch(/undecided +what a complete run would have found\n +ledger\.final-total/);
+  expect(text).not.toContain('run.complete');
 });
 
 test.each([

@@ -10,7 +10,7 @@ import { wordingOf } from '../wording/target-wording.ts';
 import { isNotExercised } from './check-counts.ts';
 import { exceptionOf } from './result-counters.ts';
 import { describeChecks, notCheckedRow, rowWith, violationsByRow } from './result-rows.ts';
-import { hasEndedAtViolation } from './standing.ts';
+import { COMPLETE, hasEndedAtViolation } from './standing.ts';
 
 type Reported = Pick<RunReport, 'summary' | 'checks' | 'running' | 'remarks'>;
 
@@ -81,13 +81,22 @@ function undecidedRows(checks: Reported['checks']): ResultRow[] {
   );
   const { length: cutShort } = checks.filter(({ isCutShort }) => isCutShort);
   const open = hasEndedAtViolation(checks)
-    ? `${counted(others.length, 'check')}, because the violation ended the run`
-    : namesOf(others);
+    ? [`${counted(others.length, 'check')}, because the violation ended the run`]
+    : describeOpen(others);
   return rowWith('undecided', [
     ...exceptions,
-    others.length > 0 && open,
+    ...(others.length > 0 ? open : []),
     cutShort > 0 && `${counted(cutShort, 'check')}, because of an expected violation`,
   ]);
+}
+
+/** The name `run.complete` alone would read as if the run had completed. */
+function describeOpen(checks: Reported['checks']): string[] {
+  const named = checks.filter(({ name }) => name !== COMPLETE);
+  return [
+    ...(named.length < checks.length ? ['what a complete run would have found'] : []),
+    ...(named.length > 0 ? [namesOf(named)] : []),
+  ];
 }
 
 function namesOf(checks: Reported['checks']): string {

@@ -38,7 +38,7 @@ export function standingOf(report: ReportWithChecks): Standing {
   return { verdict: summary.verdict, sentence, isFinding: headline !== undefined };
 }
 
-const COMPLETE = 'run.complete';
+export const COMPLETE = 'run.complete';
 
 /** Whether a run is unknown only because its workload was ended sooner than planned. */
 function hasPassedUntilItsEnd({ summary, checks }: ReportWithChecks): boolean {

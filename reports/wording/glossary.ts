@@ -11,7 +11,7 @@ const GLOSSARY: readonly Entry[] = [
     'a client that repeats one query under falling quotas, to exceed them on purpose',
     /\bquota.probe/i,
   ],
-  ['rate-limit', 'TiDB reads with one worker fewer, to save memory; it is exhausted at the last'],
+  ['rate-limit', 'TiDB saves memory by reading with one worker fewer, until only one is left'],
   ['delegate', "the log's word for an exhausted rate limit, which calls the next action"],
   ['nemesis', 'a generator of faults', /\bnemes[ie]s/i],
   ['fault point', 'a rare but legal behaviour inside the simulated code, turned on for a time'],

@@ -48,11 +48,12 @@ export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): 
 /** The returned list grows with the run. A verification that a fault has ended is left out. */
 function watchVerifications(memory: MemoryUsage): readonly VerificationUsage[] {
   const usage: VerificationUsage[] = [];
-  memory.watchStatements(({ sql, beganUs, quota, maxConsumed, maxDisk, actions, errorText }) => {
+  memory.watchStatements((statement) => {
+    const { sql, beganUs, endedUs, quota, maxConsumed, maxDisk, actions, errorText } = statement;
     if (sql !== VERIFY || (errorText !== undefined && actions === 0)) return;
     const success = maxDisk > 0 ? 'spilled' : 'completed';
     const ending = errorText === undefined ? success : 'cancelled';
-    usage.push({ atUs: beganUs, ending, quotaBytes: quota, memoryBytes: maxConsumed });
+    usage.push({ atUs: beganUs, endedUs, ending, quotaBytes: quota, memoryBytes: maxConsumed });
   });
   return usage;
 }

@@ -8,6 +8,7 @@ import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { goTo } from '../parts/tabs.ts';
+import { inPageOrder } from './findings-table.tsx';
 
 type Row = readonly [operator: string, cells: readonly MatrixCell[]];
 
@@ -17,10 +18,11 @@ const ENDINGS = ['completed', 'spilled', 'cancelled', 'killed', 'other'] as cons
 /** Operator × event × ending, with the number of each finding in the cells where it was seen. */
 export function CoverageMatrix({
   matrix,
-  findings,
+  findings: unordered,
   unreachedOperators,
   lengthUs,
 }: ContractSummary & { readonly lengthUs: number }): JSX.Element {
+  const findings = inPageOrder(unordered);
   const events = [...new Set(['quota', ...matrix.map(({ event }) => event).sort()])];
   const link = (signature: string): JSX.Element => {
     const at = findings.findIndex((finding) => finding.signature === signature);

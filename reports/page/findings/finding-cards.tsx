@@ -11,13 +11,14 @@ import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
-import { type FindingsProps, FindingsTable, standingOf } from './findings-table.tsx';
+import { type FindingsProps, FindingsTable, inPageOrder, standingOf } from './findings-table.tsx';
 
 /**
  * The findings of the quota contract: a table, then a card from which each can be filed.
  * Regressions come first, and the findings that do not fail the run are folded.
  */
-export function FindingCards({ findings: all, origin }: FindingsProps): JSX.Element {
+export function FindingCards({ findings: unordered, origin }: FindingsProps): JSX.Element {
+  const all = inPageOrder(unordered);
   const listOf = (findings: readonly ContractFinding[]) =>
     findings.length > 0 && [
       <div class="card">
@@ -40,10 +41,9 @@ export function FindingCards({ findings: all, origin }: FindingsProps): JSX.Elem
   const kinds = [...groupBy(accepted, ({ kind }) => kind)].map(
     ([kind, { length }]) => `${length} × ${kind}`,
   );
-  const rank = (finding: ContractFinding): number => Number(standingOf(finding) !== 'regression');
   return (
     <div class="finding-cards">
-      {listOf(failing.toSorted((a, b) => rank(a) - rank(b)))}
+      {listOf(failing)}
       {accepted.length > 0 && (
         <details id="accepted">
           <summary>

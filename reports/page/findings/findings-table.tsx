@@ -58,6 +58,13 @@ export function standingOf({ label, isExpected }: ContractFinding): string {
   return label?.name ?? (isExpected ? 'expected' : '');
 }
 
+/** The order in which a page lists and numbers them: regressions first, accepted ones last. */
+export function inPageOrder(findings: readonly ContractFinding[]): ContractFinding[] {
+  const rank = (finding: ContractFinding): number =>
+    finding.isExpected ? 2 : Number(standingOf(finding) !== 'regression');
+  return findings.toSorted((a, b) => rank(a) - rank(b));
+}
+
 function statusOf(finding: ContractFinding, hasBase: boolean): JSX.Element {
   const { isExpected, knownDefect, regression } = finding;
   const novelty = knownDefect ? '' : (regression ?? 'new');
