@@ -150,7 +150,9 @@ test('report --last-passed falls back to HEAD, and the summary says why', async 
   const base = () => wavetankIn(project, 'report', '--last-passed');
   expect(await base()).toMatchObject({ stdout: 'HEAD' });
   soakOn(1, VALID);
-  expect((await night()).screen).toContain('its own base, and no regression could be found');
+  const { screen } = await night();
+  expect(screen).toMatch(/^### ✓ valid: this commit was its own base\n/);
+  expect(screen).toContain('its own base, and no regression could be found');
   vi.stubEnv('GITHUB_SHA', 'b'.repeat(40));
   expect(await base()).toMatchObject({
     stdout: 'HEAD',

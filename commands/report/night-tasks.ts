@@ -26,15 +26,11 @@ export async function doNightTasks(flags: ReportFlags, notify: Notify): Promise<
   if (maxBytes !== undefined) fitInto(out, maxBytes, notify);
   if (flags.lastPassed) {
     const { revision, reason } = baseOfNight(out);
-    remark(reason, notify);
+    addNightNote({ kind: 'remark', text: reason, isOwnBase: revision === 'HEAD' });
+    notify(reason);
     process.stdout.write(`${revision}\n`);
   }
   if (flags.night) reportNight(out);
-}
-
-function remark(text: string, notify: Notify): void {
-  addNightNote({ kind: 'remark', text });
-  notify(text);
 }
 
 function fitInto(out: string, maxBytes: number, notify: Notify): void {
@@ -46,7 +42,11 @@ function fitInto(out: string, maxBytes: number, notify: Notify): void {
     ...(serverData > 0 ? [`the servers' data of ${counted(serverData, 'run')}`] : []),
   ].join(' and ');
   const limit = formatSize(maxBytes);
-  if (deleted !== '') remark(`To fit into ${limit}, the results leave out ${deleted}.`, notify);
+  if (deleted !== '') {
+    const text = `To fit into ${limit}, the results leave out ${deleted}.`;
+    addNightNote({ kind: 'remark', text });
+    notify(text);
+  }
   if (bytes > maxBytes)
     notify(`${out} still has ${formatSize(bytes)}: only the runs of soaks are deleted`);
 }

@@ -64,14 +64,17 @@ function answerOfBase(soaks: readonly NightSoak[]): string {
   return joined(answers, '; ');
 }
 
-function leadOfNight({ verdict, results, soaks }: Night): string {
+function leadOfNight({ verdict, results, soaks, notes }: Night): string {
   if (results === undefined) return 'no soak has a result';
   const isIncomplete = verdict !== results.verdict;
   const rest = verdict === 'valid' ? 'this night passed' : 'a soak has no verdict';
-  return (
-    joined([results.lead, answerOfBase(soaks), isIncomplete && 'the night did not finish'], '; ') ||
-    rest
-  );
+  const parts = [
+    results.lead,
+    answerOfBase(soaks),
+    notes.some(({ isOwnBase }) => isOwnBase) && 'this commit was its own base',
+    isIncomplete && 'the night did not finish',
+  ];
+  return joined(parts, '; ') || rest;
 }
 
 /** `Lost data in seed 7: the nightly Wavetank soak failed (2 new, 1 known)`. */

@@ -10,6 +10,8 @@ export interface NightNote {
   /** `error`: a soak ended without a result. */
   readonly kind: 'error' | 'remark';
   readonly text: string;
+  /** The remark says why the night compares a commit with itself. */
+  readonly isOwnBase?: boolean;
 }
 
 function notesFile(): string | undefined {
