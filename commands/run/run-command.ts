@@ -50,7 +50,9 @@ export async function runCommand(
   const rows = ledgerAgeUs ? loadedRows(ledgerOptions(options)) : accounts;
   const isLarge = rows >= MANY_ROWS && targetOf(options).isSimulated;
   if (isLarge && !isSupervised()) return supervise();
-  const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs);
+  const hasBase = options.base !== undefined;
+  const shown =
+    flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs, hasBase);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${portable(options).case}, seed ${options.seed}`);
   if (isLarge) progress.say(`loading ${count(rows)} ${ledgerAgeUs ? 'rows' : 'accounts'}`);

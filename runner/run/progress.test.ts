@@ -52,6 +52,19 @@ describe('progress', () => {
     ]);
   });
 
+  test('calls no run invalid before its comparison with a base', () => {
+    const lines: string[] = [];
+    let ms = 0;
+    const stream = { write: (text: string) => lines.push(text) };
+    const progress = progressOn(stream, () => ms, undefined, true);
+    const violations = [{ rule: 'quota.no-panic', cause: 'it panicked', atUs: 0 }] as const;
+    for (ms of [1, 5000]) progress.update({ ...state(62), violations });
+    expect(lines).toEqual([
+      'to compare with the base: quota.no-panic violated at 0:00:00.000: it panicked\n',
+      expect.not.stringContaining('invalid'),
+    ]);
+  });
+
   test('has the position, money, memory and the wall time within 80 columns', () => {
     const lines: string[] = [];
     let ms = 0;

@@ -15,6 +15,7 @@ const TERMINAL_MS = 100;
 const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 60_000 };
 export const ERASE_LINE = '\r\u001b[2K';
 const BETWEEN = ' · ';
+const INVALID = '✗ invalid';
 /** Columns that the full line needs to reach its faults. */
 const WIDE = 150;
 
@@ -56,11 +57,15 @@ export interface Progress {
 /** Prints nothing. */
 export const SILENT: Progress = { update() {}, say() {}, done() {} };
 
-/** @param wallLimitMs the wall time after which the workload ends */
+/**
+ * @param wallLimitMs the wall time after which the workload ends
+ * @param hasBase whether a violation makes the run invalid only after a comparison with a base
+ */
 export function progressOn(
   stream: ProgressStream,
   now = () => performance.now(),
   wallLimitMs = Number.POSITIVE_INFINITY,
+  hasBase = false,
 ): Progress {
   const isTerminal = stream.isTTY === true;
   const beganMs = now();
@@ -78,7 +83,8 @@ export function progressOn(
   return {
     update(state) {
       for (const violation of state.violations.slice(printed)) {
-        say(wrap(`✗ ${describeViolation(violation)}`, stream.columns || Infinity));
+        const mark = hasBase ? 'to compare with the base:' : '✗';
+        say(wrap(`${mark} ${describeViolation(violation)}`, stream.columns || Infinity));
         printed++;
       }
       const ms = now();
@@ -96,7 +102,8 @@ export function progressOn(
         inFinalChecksMs: finalFromMs === undefined ? undefined : ms - finalFromMs,
       };
       const isNarrow = isTerminal && (stream.columns || WIDE) < WIDE;
-      const parts = isNarrow ? describeBriefly(state, rates) : describe(state, rates);
+      const described = isNarrow ? describeBriefly(state, rates) : describe(state, rates);
+      const parts = hasBase ? described.filter((part) => part !== INVALID) : described;
       last = { ms, events: state.events, nowUs: state.nowUs };
       stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
     },
@@ -169,7 +176,7 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
     hasLength
       ? `${clock(nowUs - safety.fromUs)} of ${clock(safety.untilUs - safety.fromUs)}`
       : `${phase} ${clock(nowUs)}`,
-    violations.length > 0 && '✗ invalid',
+    violations.length > 0 && INVALID,
     isVerified && !violated.some(isOfMoney) && 'money ✓',
     breaches > 0 && `${panics} in ${counted(breaches, 'breach')}`,
     ...timeLeft(state, rates),
@@ -183,7 +190,7 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
 /** The worst news comes first, because a narrow terminal drops the last parts. */
 function findings({ violations, breaches, findings = 0 }: RunState): string[] {
   const { spilled, cancelled, panicked } = breaches;
-  const verdict = violations.length > 0 ? ['✗ invalid'] : [];
+  const verdict = violations.length > 0 ? [INVALID] : [];
   if (findings > 0) verdict.push(counted(findings, 'finding'));
   if (spilled + cancelled + panicked === 0) return verdict;
   return [

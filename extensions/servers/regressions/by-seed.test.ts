@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Harm } from '../../../rules/harm.ts';
 import type { Label } from '../../../rules/label.ts';
+import type { Violation } from '../../../rules/violation.ts';
 import { summaryOf } from '../../../runner/signatures/violations.ts';
 import { labelBySeed } from './by-seed.ts';
 
@@ -37,6 +38,24 @@ test.each([
 
 test('the base gets all three chances to show damaged data', async () => {
   expect(await labelOf('....x', 'lost data')).toMatchObject({ name: 'inherited' });
+});
+
+test('a repetition may end once it has shown every violation that has no label yet', async () => {
+  const [first, second] = (['errors.explained', 'quota.no-panic'] as const).map((rule) =>
+    summaryOf({ rule }, { check: '', cause: '', harm: 'crash' }),
+  ) as [Violation, Violation];
+  const answers: boolean[][] = [];
+  await labelBySeed([first, second], {
+    async repeat(_, isEnough) {
+      answers.push([isEnough([first]), isEnough([second]), isEnough([first, second])]);
+      return { violations: [first], isComplete: true };
+    },
+    labelled() {},
+  });
+  expect(answers).toEqual([
+    [false, false, true],
+    [false, true, true],
+  ]);
 });
 
 test('an interrupt leaves a violation without a label', async () => {

@@ -21,21 +21,28 @@ export interface SeedRepetition {
   readonly isComplete: boolean;
 }
 
+export type IsEnough = (seen: readonly Violation[]) => boolean;
+
 export interface SeedWork {
-  /** Undefined if it was interrupted. */
-  repeat(side: keyof Sides): Promise<SeedRepetition | undefined>;
+  /**
+   * Undefined if it was interrupted.
+   *
+   * @param isEnough whether these violations answer all that the repetition is for, so it can end
+   */
+  repeat(side: keyof Sides, isEnough: IsEnough): Promise<SeedRepetition | undefined>;
   labelled(violation: Violation, label: Label): void;
 }
 
 export async function labelBySeed(violations: readonly Violation[], work: SeedWork): Promise<void> {
   const none = (): { failed: number; of: number } => ({ failed: 0, of: 0 });
   const open = new Map(violations.map((one) => [one, { build: none(), base: none() }]));
+  const hasAll: IsEnough = (seen) => [...open.keys()].every((one) => isAmong(seen, one));
   for (let round = 1; round <= SEED_REPETITIONS; round++) {
     for (const side of ['base', 'build'] as const) {
-      const repetition = open.size > 0 ? await work.repeat(side) : undefined;
+      const repetition = open.size > 0 ? await work.repeat(side, hasAll) : undefined;
       if (repetition === undefined) return;
       for (const [violation, rates] of open) {
-        const hasRecurred = repetition.violations.some((other) => isSame(violation, other));
+        const hasRecurred = isAmong(repetition.violations, violation);
         if (hasRecurred) rates[side].failed++;
         if (hasRecurred || repetition.isComplete) rates[side].of++;
         // Damage fails the run unless the base shows it, so the base gets all its chances.
@@ -47,6 +54,10 @@ export async function labelBySeed(violations: readonly Violation[], work: SeedWo
       }
     }
   }
+}
+
+function isAmong(seen: readonly Violation[], violation: Violation): boolean {
+  return seen.some((other) => isSame(violation, other));
 }
 
 /** Without the experiments of a search, one defect has several sets of suspects. */

@@ -1,12 +1,8 @@
 /** The steps of a comparison with the base, and their time. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { span } from '../../../base/virtual-time.ts';
-import { compose } from '../../../checker/checker.ts';
 import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import { isDegradation } from '../../../checker/contract/degradation.ts';
 import { type ContractFinding, harmOfFinding } from '../../../checker/contract/finding.ts';
@@ -21,16 +17,14 @@ import type { Violation } from '../../../rules/violation.ts';
 import type { PhasesInput, PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { Interrupted } from '../../../runner/phases/interrupted.ts';
 import type { CompareRequest, CompareWithBase } from '../../../runner/run/open-run.ts';
-import { SILENT } from '../../../runner/run/progress.ts';
-import { run } from '../../../runner/run/run.ts';
 import { entryOf } from '../../../runner/signatures/entry.ts';
-import { violationsOfRun } from '../../../runner/signatures/violations.ts';
 import { type LabelledFinding, labelByScripts } from './by-script.ts';
-import { labelBySeed, type SeedRepetition } from './by-seed.ts';
+import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
 import { labelledResult } from './labelled-result.ts';
+import { repeatRun, violationsIn } from './repeat-run.ts';
 import type { SearchSamples } from './samples.ts';
-import { onBase, type Sides, usingBoth } from './sides.ts';
+import { type Sides, usingBoth } from './sides.ts';
 
 /** The comparison takes as long as the workload. This part of it looks for degradations. */
 const DEGRADATION_SHARE = 0.4;
@@ -62,12 +56,11 @@ class Comparison {
     private readonly input: ComparedInput,
     private readonly samples: SearchSamples,
   ) {
-    const { checks, contract } = result;
-    const { findings = [] } = contract ?? {};
+    const { findings = [] } = result.contract ?? {};
     const { runTimeUs, stopAtUs = runTimeUs } = request.options;
     this.workloadUs = Math.min(runTimeUs, stopAtUs);
     this.findings = new Map(findings.map((finding) => [finding.name, finding]));
-    this.violations = violationsOfRun({ ...compose(checks), checks, findings }).filter(
+    this.violations = violationsIn(result).filter(
       ({ isExpected, harm }) => !isExpected && harm !== undefined,
     );
   }
@@ -162,8 +155,9 @@ class Comparison {
 
   private async repeatSeed(): Promise<void> {
     const due = this.violations.filter((one) => !this.labels.has(entryOf(one)));
+    const runTimeUs = this.timeFor(due);
     await labelBySeed(due, {
-      repeat: (side) => this.repeatRun(side, this.timeFor(due)),
+      repeat: (side, isEnough) => repeatRun(this.request, { side, runTimeUs, isEnough }),
       labelled: (violation, label) => {
         const entry = entryOf(violation);
         const name = this.findings.get(entry)?.signature ?? violation.signature;
@@ -180,32 +174,5 @@ class Comparison {
       (one) => this.findings.get(entryOf(one))?.firstAtUs ?? Number.POSITIVE_INFINITY,
     );
     return Math.min(workloadUs, Math.round(Math.max(...times)) + SEARCH_MARGIN_US);
-  }
-
-  private async repeatRun(
-    side: keyof Sides,
-    runTimeUs: number,
-  ): Promise<SeedRepetition | undefined> {
-    const { request } = this;
-    const { stopAtUs: _, ...rest } = request.options;
-    const options = { ...rest, runTimeUs };
-    request.say(`repeating seed ${options.seed} on the ${side}, for ${span(runTimeUs)}`);
-    const out = mkdtempSync(join(tmpdir(), 'wavetank-repetition-'));
-    try {
-      const { summary } = await run({
-        options: side === 'base' ? onBase(options) : options,
-        out,
-        progress: SILENT,
-        stopping: () => request.stopping(),
-        isRepetition: true,
-        isUnattended: true,
-        isBrief: true,
-        discardsValid: true,
-      });
-      const isComplete = summary.checks[0]?.verdict === 'valid' && summary.verdict !== 'unknown';
-      return request.stopping() ? undefined : { violations: summary.violations ?? [], isComplete };
-    } finally {
-      rmSync(out, { recursive: true, force: true });
-    }
   }
 }
