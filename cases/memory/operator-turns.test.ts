@@ -33,6 +33,7 @@ test.each(['1', '2'])('one pass of seed %s finds statements for every subject', 
   expect(byTurn.length).toBeLessThanOrEqual(SUBJECT_COUNT);
   expect(byTurn.filter(({ length }) => length === 0)).toEqual([]);
   const all = byTurn.flat();
-  for (const kind of [/^UPDATE/, /^DELETE/, /^REPLACE/, /^ANALYZE/, / UNION /, /INDEX_MERGE/])
+  const writes = [/^UPDATE/, /^DELETE/, /^REPLACE/, /^INSERT .* WITH w /];
+  for (const kind of [...writes, /^ANALYZE/, / UNION /, /INDEX_MERGE/])
     expect(all).toContainEqual(expect.stringMatching(kind));
 });

@@ -53,6 +53,7 @@ const STATEMENT_KINDS: Readonly<Record<string, RegExp>> = {
   'INSERT IGNORE': /;INSERT IGNORE [^;]*$/,
   'ON DUPLICATE KEY UPDATE': /ON DUPLICATE KEY UPDATE/,
   'write with a join': /;(?:UPDATE|DELETE) [^;]* JOIN [^;]*$/,
+  'write with a CTE': /;INSERT INTO \S+ WITH [^;]*$/,
   'recursive CTE': /WITH RECURSIVE/,
   'prepared statement': / as prepared$/,
 };

@@ -2,6 +2,8 @@
  * Two rules that a real TiDB shows only for statements whose memory is known in advance. For any
  * other statement, a reader may hold most of the quota, and the largest session changes all the
  * time. The simulation audits both rules at every breach.
+ *
+ * A third probe runs the operators with spilling turned off, which a short search seldom has.
  */
 import { SECOND_US } from '../../base/time-units.ts';
 import { type ExecutionRecord, hasDegraded } from '../../checker/contract/execution.ts';
@@ -21,6 +23,7 @@ const SETUP = [
 /** The reader holds only the ids, and the operator above it 16 MB of these values. */
 const WIDE = "CONCAT(id, REPEAT('x', 4000))";
 const SPILL_QUOTA_BYTES = 4 * 2 ** 20;
+const REFERENCE_LIMIT_US = 10 * SECOND_US;
 const SMALL_CHUNKS = ['SET tidb_max_chunk_size = 32', 'SET tidb_executor_concurrency = 1'];
 
 /**
@@ -32,6 +35,15 @@ const SPILLING: Readonly<Record<string, string>> = {
   HashAgg: `SELECT /*+ HASH_AGG() */ MAX(${WIDE}) > '' FROM probe GROUP BY id DIV 1`,
   HashJoin: `SELECT /*+ HASH_JOIN(a, b) */ a.id FROM (SELECT id, ${WIDE} AS s FROM probe) a JOIN (SELECT ${WIDE} AS s FROM probe) b ON a.s = b.s`,
 };
+
+/** These spill only in some releases, or hold too little of the quota to be certain to. */
+const OTHERS_THAT_SPILL = [
+  `SELECT id FROM probe ORDER BY ${WIDE} LIMIT 4000`,
+  `SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) > '' FROM (SELECT id DIV 9999 AS g FROM probe LIMIT 1) a JOIN (SELECT id DIV 9999 AS g, ${WIDE} AS s FROM probe) b ON a.g = b.g`,
+  `WITH w AS (SELECT id, ${WIDE} AS s FROM probe) SELECT MAX(s) > '' FROM w UNION ALL SELECT MIN(s) > '' FROM w`,
+];
+
+const SPILLS = 'tidb_enable_tmp_storage_on_oom';
 
 /** The largest statement is neither the oldest nor the newest. */
 const HELD_ROWS = [512, 4096, 512];
@@ -54,7 +66,7 @@ export async function runProbes(
 ): Promise<string> {
   const records = new Map<string, ExecutionRecord | undefined>();
   const isPinned = (name: string): boolean => server.fixed?.has(name) === true;
-  const canSpill = !isPinned('tidb_enable_tmp_storage_on_oom') && !isPinned(TMP_STORAGE_QUOTA);
+  const canSpill = !isPinned(SPILLS) && !isPinned(TMP_STORAGE_QUOTA);
   for (const [operator, sql] of Object.entries(SPILLING)) {
     const probe = canSpill ? probeSpill(runner, operator, sql) : undefined;
     records.set(`the spill of ${operator}`, await probe?.catch(ignoreFailure));
@@ -63,7 +75,10 @@ export async function runProbes(
   const seen = hasLimit && (await probeServerLimit(runner, server).catch(ignoreFailure));
   const ofLimit = seen ? { ...seen, ...(await server.aftermath('', seen)) } : undefined;
   records.set('the victim of the server limit', ofLimit);
-  for (const record of records.values()) if (record && judge(record).length > 0) report(record);
+  const disabled = isPinned(SPILLS) ? [] : await probeWithoutSpills(runner).catch(ignoreFailure);
+  for (const record of [...records.values(), ...(disabled ?? [])])
+    if (record && judge(record).length > 0) report(record);
+  records.set('the operators without spilling', disabled?.[0]);
   const names = (hasRun: boolean): string =>
     [...records.keys()].filter((name) => (records.get(name) !== undefined) === hasRun).join(', ');
   const [probed, left] = [names(true), names(false)];
@@ -79,9 +94,23 @@ async function probeSpill(
   const scenario: Scenario = { setup: SETUP, settings: SMALL_CHUNKS, past: [], sql, quotaBytes };
   const explained = await runner.explain({ ...scenario, mustSpill: operator });
   if (!explained.operators.includes(operator)) return undefined;
-  const reference = await runner.reference(explained, 10 * SECOND_US);
+  const reference = await runner.reference(explained, REFERENCE_LIMIT_US);
   const { record } = await runner.execute(reference, { quotaBytes });
   return hasDegraded(record) || judge(record).length > 0 ? record : undefined;
+}
+
+/** Resolves to the last execution of each statement, which is under pressure unless it fails. */
+async function probeWithoutSpills(runner: ScenarioRunner): Promise<ExecutionRecord[]> {
+  const quotaBytes = SPILL_QUOTA_BYTES;
+  const server = { globals: [`${SPILLS} = OFF`] };
+  const records: ExecutionRecord[] = [];
+  for (const sql of [...Object.values(SPILLING), ...OTHERS_THAT_SPILL]) {
+    const scenario = { setup: SETUP, settings: SMALL_CHUNKS, past: [], sql, quotaBytes, server };
+    const reference = await runner.reference(await runner.explain(scenario), REFERENCE_LIMIT_US);
+    const hasFailed = reference.observed.result === undefined;
+    records.push((hasFailed ? reference : await runner.execute(reference, { quotaBytes })).record);
+  }
+  return records;
 }
 
 /** Three statements sleep while they hold their memory, and then the server exceeds its limit. */

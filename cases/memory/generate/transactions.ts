@@ -36,7 +36,13 @@ export function generateWrite(generator: Generator): string {
   const joined = (): string =>
     `${small.sql} t JOIN ${derived(queryOn(generator, large)).sql} u ON t.id = u.id`;
   const first = `${totalOrder(choices, small)} LIMIT ${Math.ceil(rows / 20)}`;
+  // A write ends on another path than a query, and must release a materialized CTE there too.
+  const fromCte = (): string =>
+    `INSERT INTO ${small.sql} WITH w AS (SELECT * FROM ${large.sql}) ` +
+    `SELECT t.id + ${rows}, ${listOf(termsOf(large))} FROM w t JOIN w u ON t.id = u.id + 1 ` +
+    `WHERE ${condition}`;
   return choices.pick([
+    ...(generator.hasFullSql && !generator.isBasic ? [fromCte] : []),
     () => `INSERT ${copy(`t.id + ${rows}`)}`,
     () => `INSERT IGNORE ${copy('t.id * 4')}`,
     () => `INSERT ${copy('t.id * 4')} ON DUPLICATE KEY UPDATE note = VALUES(note)`,
