@@ -19,8 +19,10 @@ export function bisectCommands(finding: ContractFinding, origin: FindingOrigin):
   const { builds, quotedFolder } = origin;
   const isPinned = builds !== undefined && finding.label?.name === 'regression';
   const sought: Bisection = isPinned && isBaseNewer(builds) ? 'fix' : 'regression';
-  const found = revisionOf(builds?.build) ?? '<commit with the finding>';
   const without = (isPinned ? revisionOf(builds.base) : undefined) ?? '<commit without it>';
+  const own = revisionOf(builds?.build);
+  // A build with uncommitted changes reports the commit of its base.
+  const found = own === undefined || own === without ? '<commit with the finding>' : own;
   const start =
     sought === 'fix'
       ? `git bisect start --term-old=broken --term-new=fixed ${without} ${found}`

@@ -35,9 +35,10 @@ test(
       base: { failed: 0 },
     });
     const finding = join(summary.runDir, 'findings', FINDING);
-    expect(readFileSync(join(machine.folder, finding, 'issue.md'), 'utf8')).toContain(
-      `replay ${finding} --bisect=regression`,
-    );
+    const issue = readFileSync(join(machine.folder, finding, 'issue.md'), 'utf8');
+    expect(issue).toContain(`replay ${finding} --bisect=regression`);
+    // Both mocks report the same release, which is no range of commits.
+    expect(issue).toContain('git bisect start <commit with the finding> v8.5.5');
     const bisect = async (sought: string) =>
       (await wavetank('replay', finding, `--bisect=${sought}`)).exitCode;
     expect([await bisect('regression'), await bisect('fix')]).toEqual([1, 0]);
