@@ -40,7 +40,7 @@ async function labelOf(
   let result: LabelledFinding | undefined;
   let nowUs = 0;
   await labelByScripts([[finding, ...samples.furtherScripts(finding)]], {
-    sides: { build, base },
+    pairs: [{ build, base }],
     untilUs: 60e6,
     nowUs: () => (nowUs += 1e5),
     stopping: () => false,
@@ -112,4 +112,25 @@ test('a base that needs a restart before it runs a script still inherits its fin
       isDown ? notRepeated(finding, 'it is down') : healthy.execute(finding, ...rest),
   };
   expect((await labelOf(always(), base))?.label.name).toBe('inherited');
+});
+
+test('two pairs of servers divide the scripts, and label their finding once', async () => {
+  const [checker, samples] = [new ContractChecker(), new SearchSamples()];
+  for (const record of [leakOf('SELECT 1', 'cancelled'), leakOf('SELECT 2', 'spilled')])
+    samples.add(record, checker.add(record, 0));
+  const [finding] = checker.findings() as [ContractFinding];
+  const executed = [new Set<string>(), new Set<string>()];
+  const labels: string[] = [];
+  await labelByScripts([[finding, ...samples.furtherScripts(finding)]], {
+    pairs: executed.map((own) => ({
+      build: repeaterWith((sql) => own.add(sql).size > 0),
+      base: repeaterWith((sql) => sql === finding.sql),
+    })),
+    untilUs: 60e6,
+    nowUs: () => 0,
+    stopping: () => false,
+    labelled: ({ label }) => labels.push(label.name),
+  });
+  expect(executed.map(({ size }) => size)).toEqual([1, 1]);
+  expect(labels).toEqual(['regression']);
 });

@@ -6,8 +6,15 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { Label } from '../../../rules/label.ts';
 import type { FindingRepeater, Repeated } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
-import { type BuildRates, decisionOf, labelOfScript, nextSide, shareOf } from './evidence.ts';
-import { onBoth, type Sides } from './sides.ts';
+import {
+  type BuildRates,
+  decisionOf,
+  labelOfScript,
+  nextSide,
+  recursOnBuildAlone,
+  shareOf,
+} from './evidence.ts';
+import { allEnded, onBoth, type Sides } from './sides.ts';
 
 /** Repetitions on the build of a script that has not failed yet. The time left decides. */
 const TRIES = { least: 3, most: 30 };
@@ -27,7 +34,7 @@ export type ScriptRepeater = Pick<
 >;
 
 export interface ScriptWork {
-  readonly sides: Sides<ScriptRepeater>;
+  readonly pairs: readonly Sides<ScriptRepeater>[];
   readonly untilUs: number;
   nowUs(): number;
   stopping(): boolean;
@@ -46,20 +53,27 @@ export async function labelByScripts(
   // Other server settings need a restart, and other tables take seconds to fill.
   const queue = [...groupBy(scripts, ({ script }) => environmentOf(script)).values()].flat();
   const tried = new Map(findings.map((own) => [own, [] as LabelledFinding[]]));
-  for (const [at, { script, own }] of queue.entries()) {
-    const results = tried.get(own) as LabelledFinding[];
-    const leftUs = work.untilUs - work.nowUs();
-    const isKnown = results.some(({ label }) => label.name === 'regression');
-    const isFirst = script === own[0];
-    // Past the deadline, a finding still gets its own script and the least similar one.
-    if (!isKnown && (leftUs > 0 || own.indexOf(script) < 2)) {
-      const shareUs = leftUs / (queue.length - at);
-      const result = await new ScriptTest(script, scripts.length, work).run(shareUs, isFirst);
-      results.splice(isFirst ? 0 : results.length, 0, result);
+  const unfinished = new Set(scripts.map(({ script }) => script));
+  const testOn = async (sides: Sides<ScriptRepeater>): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      const { script, own } = next;
+      const results = tried.get(own) as LabelledFinding[];
+      const leftUs = work.untilUs - work.nowUs();
+      const isKnown = results.some(({ label }) => label.name === 'regression');
+      const isFirst = script === own[0];
+      // Past the deadline, a finding still gets its own script and the least similar one.
+      if (!isKnown && (leftUs > 0 || own.indexOf(script) < 2)) {
+        const shareUs = leftUs / Math.ceil(unfinished.size / work.pairs.length);
+        const test = new ScriptTest(script, scripts.length, sides, work);
+        const result = await test.run(shareUs, isFirst);
+        results.splice(isFirst ? 0 : results.length, 0, result);
+      }
+      if (work.stopping()) return;
+      unfinished.delete(script);
+      if (!own.some((one) => unfinished.has(one))) work.labelled(decisive(results));
     }
-    if (work.stopping()) return;
-    if (queue.findLastIndex((one) => one.own === own) === at) work.labelled(decisive(results));
-  }
+  };
+  await allEnded(work.pairs.map(testOn));
 }
 
 function environmentOf({ scenario }: ContractFinding): string {
@@ -87,6 +101,7 @@ class ScriptTest {
   constructor(
     private readonly finding: ContractFinding,
     private readonly scripts: number,
+    private readonly sides: Sides<ScriptRepeater>,
     private readonly work: ScriptWork,
   ) {}
 
@@ -126,7 +141,7 @@ class ScriptTest {
   private async prepare(): Promise<Sides<Baseline | string>> {
     const repro = { ...this.finding, scenario: this.finding.scenario as Scenario };
     return onBoth(async (side) => {
-      const repeater = this.work.sides[side];
+      const repeater = this.sides[side];
       const first = await repeater.baselineOf(repro);
       if (typeof first !== 'string' || this.work.stopping()) return first;
       repeater.begin();
@@ -135,12 +150,12 @@ class ScriptTest {
   }
 
   private restart(): void {
-    for (const repeater of Object.values(this.work.sides)) repeater.begin();
+    for (const repeater of Object.values(this.sides)) repeater.begin();
   }
 
   /** Returns why it could not be executed, if a restart does not help either. */
   private async execute(side: keyof Sides, baseline: Baseline): Promise<string | undefined> {
-    const repeater = this.work.sides[side];
+    const repeater = this.sides[side];
     const once = () => repeater.execute(this.finding, baseline, ({ of }) => of > 0);
     let repeated = await once();
     if (repeated.rate.of === 0) {
@@ -187,12 +202,15 @@ class ScriptTest {
 }
 
 function isWorthMore(
-  { build, base }: BuildRates,
+  rates: BuildRates,
   spentUs: number,
   shareUs: number,
   leastTries: number,
 ): boolean {
+  const { build, base } = rates;
   if (build.of < leastTries) return true;
+  // It fails the run already, and only one or two more failures make it a regression.
+  if (recursOnBuildAlone(rates) && build.of < TRIES.most) return true;
   if (build.failed === 0) return spentUs < shareUs && build.of < TRIES.most;
   const isPromising = shareOf(build) >= Math.max(LEAST_SHARE, 4 * shareOf(base));
   if (isPromising) return spentUs < Math.max(shareUs, DECISION_US);

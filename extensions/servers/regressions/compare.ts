@@ -21,10 +21,12 @@ import { entryOf } from '../../../runner/signatures/entry.ts';
 import { type LabelledFinding, labelByScripts } from './by-script.ts';
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
+import { ISOLATING_STATEMENTS } from './isolating-statements.ts';
 import { labelledResult } from './labelled-result.ts';
+import { withOneDegradationPerOperator } from './related-degradations.ts';
 import { repeatRun, violationsIn } from './repeat-run.ts';
 import type { SearchSamples } from './samples.ts';
-import { type Sides, usingBoth } from './sides.ts';
+import { type Sides, usingPairs } from './sides.ts';
 
 /** The comparison takes as long as the workload. This part of it looks for degradations. */
 const DEGRADATION_SHARE = 0.4;
@@ -37,6 +39,7 @@ const SEARCH_MARGIN_US = 30 * SECOND_US;
 
 interface ComparedInput extends Pick<PhasesInput, 'server' | 'version'> {
   readonly builds: ComparedBuilds;
+  readonly jobs: number;
 }
 
 export function comparerOf(input: ComparedInput, samples: SearchSamples): CompareWithBase {
@@ -82,6 +85,11 @@ class Comparison {
     return { ...this.labelled('the comparison with the base was interrupted'), interrupted: true };
   }
 
+  private get hasFullSearch(): boolean {
+    const { search = 'full' } = this.request.options.caseOverrides;
+    return this.samples.healthyStatements.length > 0 && search === 'full';
+  }
+
   private labelled(incomplete?: string): PhasesResult {
     const { labels, statements } = this;
     const facts = {
@@ -100,18 +108,22 @@ class Comparison {
     const nowUs = (): number => performance.now() * 1000;
     const clock = { nowUs, stopping: () => request.stopping(), untilUs: nowUs() + workloadUs };
     request.say(`comparing with the base, for about ${span(workloadUs)} (Ctrl-C skips the rest)`);
-    await usingBoth(request.options, request, async (sides) => {
+    // The comparison has as many servers as the search had, and at least one of each build.
+    const count = Math.max(1, Math.floor(this.input.jobs / 2));
+    await usingPairs(count, request.options, request, async (pairs) => {
       const untilUs = clock.untilUs - (1 - DEGRADATION_SHARE) * workloadUs;
-      const added = await this.searchBoth(sides, { ...clock, untilUs });
-      const all = [...due, ...added].map((one) => [one, ...samples.furtherScripts(one)]);
+      const added = await this.searchBoth(pairs, { ...clock, untilUs });
+      const all = withOneDegradationPerOperator(
+        [...due, ...added].map((one) => [one, ...samples.furtherScripts(one)]),
+      );
       if (all.length > 0) request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
-      await labelByScripts(all, { ...clock, sides, labelled: (one) => this.take(one) });
+      await labelByScripts(all, { ...clock, pairs, labelled: (one) => this.take(one) });
     });
   }
 
   /** Resolves to the findings that the run did not have. */
   private async searchBoth(
-    sides: Sides,
+    pairs: readonly Sides[],
     clock: { readonly untilUs: number; nowUs(): number; stopping(): boolean },
   ): Promise<ContractFinding[]> {
     const { request, samples, result } = this;
@@ -119,7 +131,8 @@ class Comparison {
     const checker = new ContractChecker({ expectedFindings, version: this.input.version });
     this.statements = await findDegradations(samples.healthyStatements, {
       ...clock,
-      sides,
+      pairs,
+      first: this.hasFullSearch ? ISOLATING_STATEMENTS : [],
       found: (record) => samples.add(record, checker.add(record, result.simulatedUs)),
     });
     if (this.statements > 0)

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../checker/contract/signature.ts';
-import { findDegradations, type QuotaRepeater } from './degradation.ts';
+import { findDegradations } from './degradation.ts';
+import type { QuotaRepeater } from './quota-ladder.ts';
 
 const MIB = 2 ** 20;
 const OPERATORS = ['Sort', 'TableReader'];
@@ -12,11 +13,13 @@ interface Model {
   readonly sort: number;
   readonly reader: number;
   readonly least: number;
+  /** That of a transaction, which counts against the quota but not in the statement's peak. */
+  readonly buffer?: number;
 }
 
 const HEALTHY: Model = { sort: 14, reader: 2, least: 2 };
 
-function serverOf({ sort, reader, least }: Model): QuotaRepeater {
+function serverOf({ sort, reader, least, buffer = 0 }: Model): QuotaRepeater {
   const needBytes = (sort + reader) * MIB;
   return {
     baselineOf: async (repro) => ({
@@ -33,7 +36,7 @@ function serverOf({ sort, reader, least }: Model): QuotaRepeater {
         sql,
         quotaBytes,
         scenario,
-        ending: quotaBytes >= needBytes ? 'completed' : degraded,
+        ending: quotaBytes >= needBytes + buffer * MIB ? 'completed' : degraded,
       };
     },
     analyzedPlan: async () => ({
@@ -52,8 +55,13 @@ function serverOf({ sort, reader, least }: Model): QuotaRepeater {
 async function differences(build: Partial<Model>, base: Partial<Model> = {}): Promise<string[]> {
   const scenario = { setup: [], settings: [], past: [], sql: 'SELECT 1', quotaBytes: 0 };
   const found: ExecutionRecord[] = [];
+  const sides = {
+    build: serverOf({ ...HEALTHY, ...build }),
+    base: serverOf({ ...HEALTHY, ...base }),
+  };
   const compared = await findDegradations([{ scenario, operators: OPERATORS }], {
-    sides: { build: serverOf({ ...HEALTHY, ...build }), base: serverOf({ ...HEALTHY, ...base }) },
+    pairs: [sides, sides],
+    first: [],
     untilUs: 1,
     nowUs: () => 0,
     stopping: () => false,
@@ -73,7 +81,7 @@ test('equal builds, a difference of a fifth, and a new spill are no degradation'
 
 test('a lost spill is named with its operator and the quota of the base', async () => {
   expect(await differences({ least: 16 })).toEqual([
-    'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 2.6 MiB',
+    'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 3.9 MiB',
   ]);
 });
 
@@ -85,4 +93,13 @@ test('memory that is counted twice is blamed on the operator that holds it', asy
 test('a statement whose memory is no longer tracked escapes its quota', async () => {
   const [found] = await differences({ sort: 0 });
   expect(found).toMatch(/^excess memory: escapes the quota that stops the base in Sort;/);
+});
+
+test.each([1.6, 1.75, 2, 3])('a write that needs %d times the quota is found', async (factor) => {
+  const write = { sort: 0, reader: 1, least: Number.POSITIVE_INFINITY };
+  const [found] = await differences(
+    { ...write, buffer: 12 * factor - 1 },
+    { ...write, buffer: 11 },
+  );
+  expect(found).toMatch(/^excess memory: needs a larger quota than the base/);
 });

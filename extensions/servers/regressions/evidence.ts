@@ -64,12 +64,16 @@ export function decisionOf(rates: BuildRates, scripts: number): Label['name'] | 
   return evidenceOf(rates) >= scripts / FALSE_ALARM ? 'regression' : undefined;
 }
 
+/** Whether the evidence would suffice if the script were not counted as one of many. */
+export function recursOnBuildAlone(rates: BuildRates): boolean {
+  return evidenceOf(rates) >= 1 / FALSE_ALARM;
+}
+
 /** The label of a script whose repetitions have ended. */
 export function labelOfScript(rates: BuildRates, scripts: number): Label {
   const facts = { repeatedBy: 'script', ...rates, reason: describeRates(rates) } as const;
   const name = decisionOf(rates, scripts) ?? (rates.base.failed > 0 ? 'inherited' : 'unconfirmed');
-  // Such a finding recurs on the build alone, if its script is not counted as one of many.
-  const fails = name !== 'inherited' && evidenceOf(rates) >= 1 / FALSE_ALARM;
+  const fails = name !== 'inherited' && recursOnBuildAlone(rates);
   return { name, fails, ...facts, ...(fails && { chance: FALSE_ALARM }) };
 }
 

@@ -41,22 +41,31 @@ export async function checkBase(options: ServerOptions, control: RepeatControl):
   );
 }
 
-export function usingBoth<T>(
+/** Starts so many servers of each build. Every pair executes one statement at a time. */
+export function usingPairs<T>(
+  count: number,
   options: ServerOptions,
   control: RepeatControl,
-  work: (sides: Sides) => Promise<T>,
+  work: (pairs: readonly Sides[]) => Promise<T>,
 ): Promise<T> {
+  if (count === 0) return work([]);
   const where = forScripts(options);
   return FindingRepeater.using(where, quietly(control), (build) =>
-    FindingRepeater.using(onBase(where), quietly(control), (base) => work({ build, base })),
+    FindingRepeater.using(onBase(where), quietly(control), (base) =>
+      usingPairs(count - 1, options, control, (others) => work([{ build, base }, ...others])),
+    ),
   );
 }
 
-/** Waits for both even if one throws, so that no server is stopped under a statement. */
+/** Waits for all even if one throws, so that no server is stopped under a statement. */
+export async function allEnded<T>(works: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(works);
+  return Promise.all(works);
+}
+
 export async function onBoth<T>(work: (side: keyof Sides) => Promise<T>): Promise<Sides<T>> {
-  const [build, base] = [work('build'), work('base')];
-  await Promise.allSettled([build, base]);
-  return { build: await build, base: await base };
+  const [build, base] = (await allEnded([work('build'), work('base')])) as [T, T];
+  return { build, base };
 }
 
 /** A script has no faults, and two whole clusters would not fit the machine of one. */

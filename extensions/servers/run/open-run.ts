@@ -59,7 +59,8 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
     };
     const opened = { input, options: input.options, execute: executeRun };
     if (builds === undefined) return { ...opened, explain: explainByScripts };
-    const label = comparerOf({ ...input, builds }, samples);
+    const jobs = 1 + (input.furtherServers?.length ?? 0);
+    const label = comparerOf({ ...input, builds, jobs }, samples);
     const compare: CompareWithBase = async (...run) =>
       withoutUnneededData(await label(...run), folder);
     // A reduced script may show an inherited defect with the same signature instead.

@@ -1,0 +1,94 @@
+/**
+ * Statements in which one structure holds nearly all the memory. Every comparison begins with them.
+ * In a generated statement the rows of a reader often outweigh a hash table or a write buffer, so
+ * counting that twice, or not at all, changes its quota too little to be seen.
+ */
+import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+
+const SETUP = [
+  'CREATE TABLE digit (d INT PRIMARY KEY)',
+  `INSERT INTO digit VALUES ${Array.from({ length: 128 }, (_, digit) => `(${digit})`).join(', ')}`,
+  'CREATE TABLE source (id INT PRIMARY KEY, k INT, s VARCHAR(64), KEY (k))',
+  'CREATE TABLE target (id INT PRIMARY KEY, k INT, s VARCHAR(64))',
+  `INSERT INTO source SELECT id, id * 7919 % 16411, REPEAT(MD5(id), 2) FROM (SELECT 128 * a.d + b.d AS id FROM digit a, digit b) n`,
+  'ANALYZE TABLE source',
+];
+
+/** With these, a reader holds a few small pages, and the peak hardly depends on timing. */
+const SETTINGS = [
+  'SET tidb_executor_concurrency = 2',
+  'SET tidb_distsql_scan_concurrency = 1',
+  'SET tidb_max_paging_size = 256',
+  'SET tidb_max_chunk_size = 128',
+];
+
+const JOINED = 'FROM source a JOIN source b ON a.k = b.id';
+const GROUPED = 'SELECT /*+ HASH_AGG() */';
+const MATERIALIZED = 'WITH w AS (SELECT * FROM source)';
+
+/** A statement, and the variables that choose the implementation of its operator. */
+type Isolating = readonly [sql: string, ...variables: string[]];
+
+const QUERIES: readonly Isolating[] = [
+  [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`],
+  [`SELECT /*+ HASH_JOIN(a, b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`],
+  [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`, "tidb_hash_join_version = 'optimized'"],
+  [
+    `SELECT /*+ HASH_JOIN(a, b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
+    "tidb_hash_join_version = 'optimized'",
+  ],
+  [
+    `SELECT /*+ INL_JOIN(b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
+    'tidb_index_join_batch_size = 1024',
+  ],
+  [
+    `SELECT /*+ INL_HASH_JOIN(b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
+    'tidb_index_join_batch_size = 1024',
+  ],
+  [
+    'SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) FROM digit a LEFT JOIN (SELECT id DIV 99999 AS d, s FROM source) b ON a.d = b.d',
+  ],
+  [`SELECT MAX(n) FROM (${GROUPED} COUNT(*) AS n FROM source GROUP BY k DIV 1) q`],
+  [
+    `SELECT MAX(n) FROM (${GROUPED} COUNT(*) AS n FROM source GROUP BY k DIV 1) q`,
+    'tidb_executor_concurrency = 1',
+  ],
+  [`SELECT MAX(m) FROM (${GROUPED} MAX(s) AS m FROM source GROUP BY k DIV 2) q`],
+  [`${GROUPED} COUNT(DISTINCT s) FROM source`],
+  [
+    'SELECT /*+ STREAM_AGG() */ LENGTH(GROUP_CONCAT(s ORDER BY k)) FROM source',
+    'group_concat_max_len = 1073741824',
+  ],
+  ['SELECT id FROM source ORDER BY k DIV 1'],
+  ['SELECT id FROM source ORDER BY s'],
+  ['SELECT id FROM source ORDER BY TO_BASE64(s) LIMIT 8000'],
+  [`${MATERIALIZED} SELECT MAX(s) FROM w UNION ALL SELECT MIN(s) FROM w`],
+  [
+    'WITH RECURSIVE r AS (SELECT id FROM source UNION SELECT id + 16384 FROM r WHERE id < 16384) SELECT COUNT(*) FROM r',
+  ],
+  ['SELECT /*+ USE_INDEX(source, k) */ s FROM source ORDER BY k'],
+  ['SELECT /*+ USE_INDEX_MERGE(source, PRIMARY, k) */ s FROM source WHERE id < 9000 OR k < 9000'],
+];
+
+const COPY = 'INTO target SELECT * FROM source WHERE id < 8192';
+
+const WRITES: readonly Isolating[] = [
+  [`INSERT ${COPY}`],
+  [`INSERT IGNORE ${COPY}`],
+  [`INSERT ${COPY} ON DUPLICATE KEY UPDATE k = 0`],
+  [`REPLACE ${COPY}`],
+  ["UPDATE source SET s = 'x' WHERE id < 8192"],
+  ['DELETE FROM source WHERE id < 8192'],
+  ['SELECT COUNT(*) FROM (SELECT id FROM source WHERE id < 8192 FOR UPDATE) q'],
+];
+
+function scenarioOf([sql, ...variables]: Isolating, past: readonly string[]): Scenario {
+  const settings = [...SETTINGS, ...variables.map((assignment) => `SET ${assignment}`)];
+  return { setup: SETUP, settings, past, sql, quotaBytes: AMPLE_QUOTA_BYTES };
+}
+
+export const ISOLATING_STATEMENTS: readonly Scenario[] = [
+  ...QUERIES.map((query) => scenarioOf(query, [])),
+  ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
+];
