@@ -235,3 +235,12 @@ describe('the entry for the known defects of TiDB', () => {
     expect(contract.groups.findings()).toMatchObject([{ isExpected }]);
   });
 });
+
+test('the example of a worker panic is a statement that has failed with it', () => {
+  const panics = [panicIn('executor/sortexec.(*TopNExec).Next', 'runtime error: invalid memory')];
+  const bystander = { sql: 'SELECT 1', panics };
+  const error = '1105 runtime error: invalid memory';
+  const culprit = { sql: 'SELECT a FROM t ORDER BY a LIMIT 1', ending: 'panicked', error } as const;
+  const { findings } = summaryOf([bystander, { ...culprit, panics }, bystander]);
+  expect(findings).toMatchObject([{ sql: culprit.sql, count: 3 }]);
+});

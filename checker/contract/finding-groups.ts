@@ -16,6 +16,7 @@ import {
   signaturesOfSameDefect,
 } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
+import { hasValueOf } from './panics.ts';
 import { isPlainSql, withSavedRows } from './scenario.ts';
 import {
   folderNameOf,
@@ -316,6 +317,10 @@ function isEasier(a: Example, b: Example): boolean {
   return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }
 
+function showsPanic({ panics = [], error = '' }: ExecutionRecord): boolean {
+  return panics.length === 0 || panics.some((panic) => hasValueOf(panic, error));
+}
+
 /** The obstacles to repeating an execution, the most important first. */
 function difficultiesOf({ violation, record, hits, isKnown }: Example): number[] {
   const { scenario, sql } = record;
@@ -326,6 +331,8 @@ function difficultiesOf({ violation, record, hits, isKnown }: Example): number[]
     // The log has the same alarm as the client's error, but without its statement.
     Number(violation.rule === 'servers.no-alarm' && sql === ''),
     Number(violation.kind === 'excess memory' && isMarginalExcess(record)),
+    // A panic that is only in the log may be that of one of the server's own statements.
+    Number(violation.kind === 'worker panic' && !showsPanic(record)),
     -Math.min(hits, RELIABLE_HITS - 1),
     Number(scenario !== undefined && !isPlainSql(scenario)),
     Number(scenario?.event !== undefined) + Object.keys(scenario?.server ?? {}).length,
