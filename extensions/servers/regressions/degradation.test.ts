@@ -81,7 +81,7 @@ test('equal builds, a difference of a fifth, and a new spill are no degradation'
 
 test('a lost spill is named with its operator and the quota of the base', async () => {
   expect(await differences({ least: 16 })).toEqual([
-    'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 3.9 MiB',
+    'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 2.4 MiB',
   ]);
 });
 
@@ -95,7 +95,7 @@ test('a statement whose memory is no longer tracked escapes its quota', async ()
   expect(found).toMatch(/^excess memory: escapes the quota that stops the base in Sort;/);
 });
 
-test.each([1.6, 1.75, 2, 3])('a write that needs %d times the quota is found', async (factor) => {
+test.each([1.4, 1.5, 2, 3])('a write that needs %d times the quota is found', async (factor) => {
   const write = { sort: 0, reader: 1, least: Number.POSITIVE_INFINITY };
   const [found] = await differences(
     { ...write, buffer: 12 * factor - 1 },

@@ -10,7 +10,7 @@ import { changedOperator } from './changed-operator.ts';
 import { onBoth, type Sides } from './sides.ts';
 
 /** The builds must differ under two quotas that are this far apart. */
-const MARGIN = 1.4;
+const MARGIN = 1.25;
 
 /** Below this, one chunk of rows or the session itself decides whether a statement fits. */
 const LEAST_QUOTA_BYTES = 128 * 1024;

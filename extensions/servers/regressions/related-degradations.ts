@@ -4,6 +4,7 @@
  */
 import { isDegradation } from '../../../checker/contract/degradation.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import { operatorsIn } from '../../../checker/contract/operators.ts';
 
 type Scripts = readonly ContractFinding[];
 
@@ -12,7 +13,7 @@ export function withOneDegradationPerOperator(findings: readonly Scripts[]): Scr
   const isCandidate = ([first]: Scripts): boolean => first !== undefined && isDegradation(first);
   const candidates = findings
     .filter(isCandidate)
-    .sort((a, b) => suspectsOf(a).length - suspectsOf(b).length);
+    .sort((a, b) => new Set(possibleCauses(a)).size - new Set(possibleCauses(b)).size);
   const merged: ContractFinding[][] = [];
   for (const scripts of candidates) {
     const narrower = merged.find((other) => explains(other, scripts));
@@ -26,9 +27,15 @@ function suspectsOf([first]: Scripts): readonly string[] {
   return first?.scenario?.onBase?.operators ?? [];
 }
 
+/** Unless EXPLAIN ANALYZE has shown the operator, the suspects are only those that can spill. */
+function possibleCauses(scripts: Scripts): readonly string[] {
+  const { scenario, plan = '' } = scripts[0] ?? {};
+  return [...suspectsOf(scripts), ...(scenario?.onBase?.holdsMore ? [] : operatorsIn(plan))];
+}
+
 function explains(narrower: Scripts, wider: Scripts): boolean {
   const escapes = ([first]: Scripts): boolean => first?.scenario?.onBase?.escapes === true;
   const suspects = suspectsOf(narrower);
-  const isAmongWider = suspects.every((operator) => suspectsOf(wider).includes(operator));
+  const isAmongWider = suspects.every((operator) => possibleCauses(wider).includes(operator));
   return suspects.length > 0 && isAmongWider && escapes(narrower) === escapes(wider);
 }
