@@ -163,6 +163,7 @@ const SERVER_LAYERS: readonly string[] = [
   'audit/',
   '(?:real-target|open-world|nemesis-support)\\.ts$',
   'findings/',
+  'regressions/',
   'run/',
   '(?:soak|preflight|export|bench)/',
 ];
