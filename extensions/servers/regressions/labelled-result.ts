@@ -6,6 +6,7 @@ import {
 } from '../../../checker/checker.ts';
 import { under } from '../../../checker/contract/contract-checker.ts';
 import { type ContractFinding, worstFirst } from '../../../checker/contract/finding.ts';
+import { signaturesOfSameDefect } from '../../../checker/contract/known-defects.ts';
 import type { ComparisonFacts } from '../../../reports/wording/base-answer.ts';
 import { checkOf } from '../../../rules/catalogue/index.ts';
 import type { Label } from '../../../rules/label.ts';
@@ -45,7 +46,9 @@ export function labelledResult(
   const checks = withMissingWork({ ...result, checks: relabelled }, input);
   const failing = findings.filter(({ label }) => label?.fails).map(({ signature }) => signature);
   const isAccepted = (entry: string): boolean => accepted.some((one) => isListed(one, [entry]));
-  const unexpected = [...new Set([...(result.unexpected ?? []), ...failing])];
+  const unneeded = entriesOfPassingOnly(findings);
+  const offered = (result.unexpected ?? []).filter((entry) => !unneeded.includes(entry));
+  const unexpected = [...new Set([...offered, ...failing])];
   const isInvalid = checks.some(({ verdict }) => verdict === 'invalid');
   return {
     ...result,
@@ -54,6 +57,16 @@ export function labelledResult(
     unexpected: isInvalid ? unexpected.filter((entry) => !isAccepted(entry)) : [],
     base,
   };
+}
+
+/** A run offers all signatures of a finding's defect, which an inherited one does not need. */
+export function entriesOfPassingOnly(findings: readonly ContractFinding[]): string[] {
+  const entriesOf = (isPassing: boolean): string[] =>
+    findings
+      .filter(({ label }) => (label?.fails === false) === isPassing)
+      .flatMap((one) => [one.signature, ...(one.alsoSeenAs ?? []), ...signaturesOfSameDefect(one)]);
+  const needed = entriesOf(false);
+  return entriesOf(true).filter((entry) => !needed.includes(entry));
 }
 
 /** The first check is `run.complete`. */
