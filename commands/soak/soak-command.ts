@@ -24,8 +24,9 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   const resolved = await resolveSoak(caseName, flags, sayFor(flags));
   const { folder, seeds, target, timeoutMs, forMs } = resolved;
   const now = (): number => performance.now();
-  const progress =
-    flags.quiet === true ? SILENT_SOAK : soakProgressOn(withPasteable(process.stderr), now, forMs);
+  const hasBase = folder.plan.swarm.pins.base !== undefined;
+  const stream = withPasteable(process.stderr);
+  const progress = flags.quiet === true ? SILENT_SOAK : soakProgressOn(stream, now, forMs, hasBase);
   introduce(resolved, progress);
   const { runner, jobs } = await runnerOf(resolved, progress);
   const [stop, kill] = [new AbortController(), new AbortController()];
@@ -52,7 +53,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     untilFailure: flags.untilFailure === true,
     ...target.soak.limits,
     // A seed that is cut short must still have the time for its repetitions.
-    ...(folder.plan.swarm.pins.base !== undefined && { checksMs: timeoutMs }),
+    ...(hasBase && { checksMs: timeoutMs }),
   });
   if (!target.isDisposable) {
     const { undoLeftovers } = await loadExtension('serverSoaks');

@@ -54,6 +54,11 @@ export interface Progress {
   done(): void;
 }
 
+/** What the line of a new violation begins with. */
+export function violationMark(hasBase: boolean): string {
+  return hasBase ? 'to compare with the base:' : '✗';
+}
+
 /** Prints nothing. */
 export const SILENT: Progress = { update() {}, say() {}, done() {} };
 
@@ -83,7 +88,7 @@ export function progressOn(
   return {
     update(state) {
       for (const violation of state.violations.slice(printed)) {
-        const mark = hasBase ? 'to compare with the base:' : '✗';
+        const mark = violationMark(hasBase);
         say(wrap(`${mark} ${describeViolation(violation)}`, stream.columns || Infinity));
         printed++;
       }

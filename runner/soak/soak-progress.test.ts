@@ -11,10 +11,15 @@ afterEach(() => {
 });
 
 /** Output during a soak of ten seeds, one of which finished in an earlier session. */
-function printed(isTTY: boolean, act: (progress: SoakProgress) => void, forMs?: number): string[] {
+function printed(
+  isTTY: boolean,
+  act: (progress: SoakProgress) => void,
+  forMs?: number,
+  hasBase?: boolean,
+): string[] {
   const lines: string[] = [];
   const stream = { isTTY, write: (text: string) => lines.push(text) };
-  const progress = soakProgressOn(stream, () => Date.now(), forMs);
+  const progress = soakProgressOn(stream, () => Date.now(), forMs, hasBase);
   progress.begin([sampleResult('1')], 9);
   act(progress);
   progress.done();
@@ -99,6 +104,12 @@ describe('the progress of a soak', () => {
         'seeds 1/10 · 1 valid · 1 min 30 s tested · 1 running · time left unknown\n' +
         '  seed 2 · 3:00:00 of 6:00:00 50 % · ✗ invalid · 7 spilled, 2 cancelled, 1 panic\n',
     );
+  });
+
+  test('calls no seed invalid before its comparison with a base', () => {
+    const text = printed(false, longSeed, undefined, true).join('');
+    expect(text).toContain('to compare with the base: seed 2: quota.no-panic violated');
+    expect(text).not.toContain('✗');
   });
 
   test('on a terminal erases the lines of long seeds too', () => {
