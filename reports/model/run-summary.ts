@@ -58,8 +58,6 @@ export interface RunSummary extends FailureAdvice {
   readonly interrupted?: true;
   /** Present if that interrupt stopped it at once, without the final reads. */
   readonly aborted?: true;
-  /** Present with `expected-findings`. In earlier releases, such a violation ended a run. */
-  readonly continuesAfterExpected?: true;
   /** Wall time that the run took. */
   readonly wallSeconds: number;
   /** Number of simulated events; 0 on real servers. */

@@ -269,7 +269,6 @@ export class ActiveRun {
 
   private makeContext(): CaseContext {
     const { cluster, observer, random, source, context, expectedFindings = [] } = this.input;
-    const tolerated = this.input.stopsAtExpected ? [] : expectedFindings;
     return {
       ...context,
       source,
@@ -292,7 +291,7 @@ export class ActiveRun {
       schedule: this.input.rate && new SharedSchedule(this.input.rate, () => cluster.nowUs()),
       loadListener: () => this.checker.recovery,
       rng: random,
-      tolerates: matcherOf(tolerated),
+      tolerates: matcherOf(expectedFindings),
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.
       stopping: () => this.stopped,

@@ -84,8 +84,6 @@ export interface PhasesInput {
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
   readonly expectsKnownPanic?: boolean;
   readonly expectedFindings?: readonly string[] | undefined;
-  /** An expected violation ends the workload like any other, as in earlier releases. */
-  readonly stopsAtExpected?: boolean;
 }
 
 /** How the caller of `runPhases` ends a run. */

@@ -191,7 +191,6 @@ function summarize(
     ...(isWavetankDefect(options, result.checks) && { isWavetankDefect: true }),
     ...(result.unexpected?.length && { unexpected: result.unexpected }),
     ...acceptableOf(result.unexpected, violations),
-    ...(options.expectedFindings && !input.stopsAtExpected && { continuesAfterExpected: true }),
     hash: result.hash,
     ...(hasLostTrace(result, targetOf(options)) && { lostTrace: true }),
     simulatedSeconds: result.simulatedUs / SECOND_US,

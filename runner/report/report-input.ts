@@ -12,8 +12,6 @@ export interface ReportInput {
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
   readonly result: PhasesResult;
-  /** Whether it replays a run of a release in which an expected violation ended the workload. */
-  readonly stopsAtExpected?: boolean;
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
   readonly versions: RunReport['versions'];

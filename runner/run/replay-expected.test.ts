@@ -6,14 +6,12 @@ import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 /** Release 0.8.0 saved it as valid, although `tso.window` had ended it during its setup. */
 const STORED = fileURLToPath(new URL('testdata/cut-short-by-0.8.0', import.meta.url));
 
-test('a run that 0.8.0 ended at an expected invariant repeats its trace as unknown', async () => {
+test('a run that 0.8.0 ended at an expected invariant now shows its second defect', async () => {
   const { exitCode, stdout } = await wavetankIn(temporaryFolder(), 'replay', STORED, '--json');
-  expect(exitCode).toBe(0);
+  expect(exitCode).toBe(1);
   expect(JSON.parse(stdout)).toMatchObject({
-    same: true,
-    hash: '5989cde209b231e4',
-    verdict: 'unknown',
-    outcome: expect.stringContaining('stopped by an expected violation of tso.window'),
+    otherVersion: { recorded: 9, reproduced: false },
+    outcome: expect.stringContaining('the run was valid and is now invalid (txn.client: '),
   });
 });
 

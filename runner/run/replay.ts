@@ -20,7 +20,6 @@ import {
   describeTraceChange,
   readStoredRun,
   type StoredRun,
-  stopsAtExpected,
   type TraceChange,
 } from '../store/stored-run.ts';
 import { versions } from '../store/version.ts';
@@ -122,13 +121,7 @@ async function replayTrace(
   const change =
     history.difference ||
     (hasDiverged ? describeDivergence(folder.readCheckpoints(), input.cluster.checkpoints) : '');
-  // Earlier releases called a run valid that an expected violation had cut short.
-  const wasExcused =
-    input.stopsAtExpected &&
-    original.verdict === 'valid' &&
-    verdict === 'unknown' &&
-    result.checks.some(({ isCutShort }) => isCutShort);
-  const wasUndecided = wasExcused || (saved.state !== 'finished' && saved.verdict === 'unknown');
+  const wasUndecided = saved.state !== 'finished' && saved.verdict === 'unknown';
   const same = change === '' && (reproduced || wasUndecided);
   const hint = isForeign(saved.options.case) ? `; ${NOT_BY_SEED}` : '';
   const difference = same ? '' : (change || 'the same history gets another result') + hint;
@@ -197,10 +190,7 @@ async function repeat(saved: SavedRun, { history, progress, files, stopping }: R
     stopping: () => (isAborted && reachedUs >= untilUs) || stopping(),
   };
   const { options, kind } = await loadDefinitions(saved.options);
-  const input = {
-    ...assemble(options, observer, drain, kind),
-    stopsAtExpected: stopsAtExpected(saved),
-  };
+  const input = assemble(options, observer, drain, kind);
   const result = await runPhasesOnNode(input, { stopReason: stopReasonOf(saved.summary) });
   await history.close();
   progress.done();

@@ -44,7 +44,6 @@ export class ReplayedFiles {
       logs: observer.logs,
       case: input.case,
       version: input.version,
-      stopsAtExpected: input.stopsAtExpected === true,
       versions: record.versions,
       wallSeconds: (performance.now() - this.startedMs) / 1000,
       peakMemoryBytes: observer.peakMemoryBytes(),

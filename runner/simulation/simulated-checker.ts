@@ -61,7 +61,7 @@ export class SimulatedChecker extends RunChecker {
     cluster.memory().copyEventsTo(this.quota.pending);
     this.contract = input.server && new RunContract(input);
     this.isExpected = matcherOf(input.expectedFindings);
-    if (!input.stopsAtExpected) cluster.tolerate(this.isExpected);
+    cluster.tolerate(this.isExpected);
   }
 
   override observe(op: Op): void {
@@ -212,7 +212,6 @@ export class SimulatedChecker extends RunChecker {
   }
 
   private tolerated(): ObservedViolation[] {
-    if (this.input.stopsAtExpected) return [];
     return this.cluster.collector.violations.filter(
       (one) => isInvariant(one.rule) && !cutsRunShort(one.rule) && this.isExpected(one),
     );

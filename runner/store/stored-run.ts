@@ -49,11 +49,6 @@ export async function savedPlan(
   return readPlan(file, text, topologyFor(options), options.runTimeUs);
 }
 
-/** Before 0.9.0, an expected violation could end a run, whose trace therefore ends there too. */
-export function stopsAtExpected({ options, summary }: RunStatus): boolean {
-  return options.expectedFindings !== undefined && summary?.continuesAfterExpected !== true;
-}
-
 export function describeTraceChange({ recorded, current }: TraceChange): string {
   return (
     `the run has trace version ${recorded} and this program has ${current}: ` +

@@ -258,6 +258,24 @@ describe('undetermined results', () => {
     expect(readAll(cluster, 'a', 'z')).toEqual([1, 1]);
   });
 
+  test('a lost 1PC that is retried in two phases after a split is never reported as failed', () => {
+    const cluster = settled();
+    const tap = new KvTap(cluster);
+    tap.rule = (body) => {
+      if (body.kind === 'commit') return { kind: 'refuse', error: { kind: 'RegionNotFound' } };
+      return body.kind === 'prewrite' && body.tryOnePc ? { kind: 'lose-answer' } : undefined;
+    };
+    function* splitLater(): Wait<void> {
+      while (tap.of('prewrite').length < 2) yield* cluster.storage.currentTs();
+      yield* cluster.storage.splitRegions([keyOf('c').encoded]);
+    }
+    cluster.start(splitLater());
+    expect(() => cluster.run(write(cluster, ONE_PC, 'a', 'd'))).toThrow(ConnectionLost);
+    expect(tap.of('commit')).not.toEqual([]);
+    tap.rule = undefined;
+    expect(readAll(cluster, 'a', 'd')).toEqual([1, 1]);
+  });
+
   test('region errors alone leave nothing undetermined', () => {
     const refuse = { kind: 'refuse', error: { kind: 'RegionNotFound' } } as const;
     const { error } = commitUnder(first(1000, 'prewrite', refuse), ASYNC, ['a', 'z']);
