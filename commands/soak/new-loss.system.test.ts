@@ -60,6 +60,7 @@ describe('a lost transfer beside a harmless known defect', () => {
     async (file) => {
       await withPage(async (page) => {
         await page.goto(pathToFileURL(join(folder, 'store', file)).href);
+        // biome-ignore lint/performance/useDomNodeTextContent: folded text must not count as shown.
         const shown = await page.locator('.failure').first().innerText();
         expect(shown).toContain('but sent none of them to the stores');
         expect(shown).toContain('npx wavetank replay store/soak/second/runs/4/ledger/');
