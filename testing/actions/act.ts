@@ -8,7 +8,7 @@ import { condaProgram, systemProgram } from '../programs/system-package.ts';
 
 const STAND_INS = join(packageRoot(), 'testing/actions/stand-ins');
 
-/** The folder of each action. act itself stands in for actions/checkout. */
+/** The folder of each action. act has a built-in replacement for actions/checkout. */
 const ACTIONS: Readonly<Record<string, string>> = {
   'actions/cache@v5': join(STAND_INS, 'cache'),
   'actions/upload-artifact@v7': join(STAND_INS, 'upload-artifact'),

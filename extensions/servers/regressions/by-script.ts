@@ -209,7 +209,7 @@ function isWorthMore(
 ): boolean {
   const { build, base } = rates;
   if (build.of < leastTries) return true;
-  // It fails the run already, and only one or two more failures make it a regression.
+  // The script already fails the run, and one or two more failures make it a regression.
   if (recursOnBuildAlone(rates) && build.of < TRIES.most) return true;
   if (build.failed === 0) return spentUs < shareUs && build.of < TRIES.most;
   const isPromising = shareOf(build) >= Math.max(LEAST_SHARE, 4 * shareOf(base));

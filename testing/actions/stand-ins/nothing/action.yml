@@ -1,5 +1,5 @@
 name: nothing
-description: Stands in for an action whose work the test machine does not need.
+description: Mocks an action whose work the test machine does not need.
 runs:
   using: composite
   steps:

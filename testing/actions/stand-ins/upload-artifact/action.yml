@@ -1,5 +1,5 @@
 name: upload an artifact
-description: Stands in for actions/upload-artifact, for one folder.
+description: Mocks actions/upload-artifact, for one folder.
 runs:
   using: composite
   steps:

@@ -1,5 +1,5 @@
 name: restore a cache
-description: Stands in for actions/cache/restore. It takes the last entry with the prefix.
+description: Mocks actions/cache/restore. It takes the last entry with the prefix.
 inputs:
   restore-keys: { description: a prefix of the names of entries }
 runs:

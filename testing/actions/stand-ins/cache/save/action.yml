@@ -1,5 +1,5 @@
 name: save a cache
-description: Stands in for actions/cache/save.
+description: Mocks actions/cache/save.
 inputs:
   path: { description: patterns of files }
   key: { description: the name of the entry }
