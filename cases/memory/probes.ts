@@ -8,7 +8,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { type ExecutionRecord, hasDegraded } from '../../checker/contract/execution.ts';
 import { judge } from '../../checker/contract/judge.ts';
-import type { Scenario } from '../../checker/contract/scenario.ts';
+import { type Scenario, SPILL_VARIABLE, SPILLS_OFF } from '../../checker/contract/scenario.ts';
 import { Supervisor } from '../shared/pressure/supervisor.ts';
 import { ignoreFailure } from '../shared/responses.ts';
 import type { ScenarioRunner } from './execute/scenario-runner.ts';
@@ -43,8 +43,6 @@ const OTHERS_THAT_SPILL = [
   `WITH w AS (SELECT id, ${WIDE} AS s FROM probe) SELECT MAX(s) > '' FROM w UNION ALL SELECT MIN(s) > '' FROM w`,
 ];
 
-const SPILLS = 'tidb_enable_tmp_storage_on_oom';
-
 /** The largest statement is neither the oldest nor the newest. */
 const HELD_ROWS = [512, 4096, 512];
 
@@ -66,7 +64,7 @@ export async function runProbes(
 ): Promise<string> {
   const records = new Map<string, ExecutionRecord | undefined>();
   const isPinned = (name: string): boolean => server.fixed?.has(name) === true;
-  const canSpill = !isPinned(SPILLS) && !isPinned(TMP_STORAGE_QUOTA);
+  const canSpill = !isPinned(SPILL_VARIABLE) && !isPinned(TMP_STORAGE_QUOTA);
   for (const [operator, sql] of Object.entries(SPILLING)) {
     const probe = canSpill ? probeSpill(runner, operator, sql) : undefined;
     records.set(`the spill of ${operator}`, await probe?.catch(ignoreFailure));
@@ -75,7 +73,9 @@ export async function runProbes(
   const seen = hasLimit && (await probeServerLimit(runner, server).catch(ignoreFailure));
   const ofLimit = seen ? { ...seen, ...(await server.aftermath('', seen)) } : undefined;
   records.set('the victim of the server limit', ofLimit);
-  const disabled = isPinned(SPILLS) ? [] : await probeWithoutSpills(runner).catch(ignoreFailure);
+  const disabled = isPinned(SPILL_VARIABLE)
+    ? []
+    : await probeWithoutSpills(runner).catch(ignoreFailure);
   for (const record of [...records.values(), ...(disabled ?? [])])
     if (record && judge(record).length > 0) report(record);
   records.set('the operators without spilling', disabled?.[0]);
@@ -102,7 +102,7 @@ async function probeSpill(
 /** Resolves to the last execution of each statement, which is under pressure unless it fails. */
 async function probeWithoutSpills(runner: ScenarioRunner): Promise<ExecutionRecord[]> {
   const quotaBytes = SPILL_QUOTA_BYTES;
-  const server = { globals: [`${SPILLS} = OFF`] };
+  const server = { globals: [SPILLS_OFF] };
   const records: ExecutionRecord[] = [];
   for (const sql of [...Object.values(SPILLING), ...OTHERS_THAT_SPILL]) {
     const scenario = { setup: SETUP, settings: SMALL_CHUNKS, past: [], sql, quotaBytes, server };

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { RunContract } from '../quota/run-contract.ts';
+import { ContractChecker } from './contract-checker.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { judge } from './judge.ts';
 import type { Scenario } from './scenario.ts';
@@ -81,4 +82,18 @@ test('the audit counts the executions whose trackers were read, only on real ser
     verdict: 'invalid',
     rule: 'quota.audit.session',
   });
+});
+
+test('a leak after every statement is one finding with that leak after an error', () => {
+  const leaking = { ...SPILLED, accounting: { keptMemoryBytes: 1 } };
+  const findingsOf = (expectedFindings: string[]) => {
+    const checker = new ContractChecker({ expectedFindings });
+    for (const record of [{ ...leaking, ...CANCELLED }, leaking]) checker.add(record, 0);
+    return checker.findings().map(({ signature, isExpected }) => [signature, isExpected]);
+  };
+  expect(findingsOf([])).toEqual([['leak: tracked memory', false]]);
+  expect(findingsOf(['leak: tracked memory'])).toEqual([
+    ['leak: tracked memory after an error', false],
+    ['leak: tracked memory', true],
+  ]);
 });

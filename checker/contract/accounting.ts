@@ -7,6 +7,7 @@ import { formatSize } from '../../base/size.ts';
 import { type ExecutionRecord, hasResult } from './execution.ts';
 import type { ContractViolation } from './finding.ts';
 import { suspectsAmong } from './operators.ts';
+import { SPILLS_OFF } from './scenario.ts';
 
 /** The symptoms of a session that has kept something of its statement. */
 export const KEPT_BY_SESSION = {
@@ -35,14 +36,19 @@ export function accountingViolations(record: ExecutionRecord): (ContractViolatio
 
 /**
  * A statement's tracker is detached as a whole, whatever its operators have left in it. So the
- * signature names how the statement ended, and no operator.
+ * signature names how the statement ended, and no operator. What every statement leaves behind, one
+ * that fails leaves too.
  */
 function ofSession(
   { ending }: ExecutionRecord,
   symptom: string,
-): Pick<ContractViolation, 'kind' | 'rule' | 'symptom'> {
-  const after = ending === 'completed' || ending === 'spilled' ? '' : ' after an error';
-  return { kind: 'leak', rule: 'quota.audit.session', symptom: symptom + after };
+): Pick<ContractViolation, 'kind' | 'rule' | 'symptom' | 'includes'> {
+  const leak = { kind: 'leak', rule: 'quota.audit.session' } as const;
+  const afterError = `${symptom} after an error`;
+  const hasSucceeded = ending === 'completed' || ending === 'spilled';
+  return hasSucceeded
+    ? { ...leak, symptom, includes: [afterError] }
+    : { ...leak, symptom: afterError };
 }
 
 function keptMemory(record: ExecutionRecord): ContractViolation | undefined {
@@ -95,7 +101,7 @@ const NO_SPILL_BELOW = 0.5;
 
 function spillWithoutBreach(record: ExecutionRecord): ContractViolation | undefined {
   const { quotaBytes, memoryBytes = 0, diskBytes = 0, hasWriteBuffer, scenario } = record;
-  const isSpillOff = scenario?.server?.globals?.includes('tidb_enable_tmp_storage_on_oom = OFF');
+  const isSpillOff = scenario?.server?.globals?.includes(SPILLS_OFF);
   const mayBeAtQuota = hasWriteBuffer || memoryBytes >= NO_SPILL_BELOW * quotaBytes;
   if (diskBytes === 0 || memoryBytes === 0 || (mayBeAtQuota && !isSpillOff)) return undefined;
   const although = isSpillOff

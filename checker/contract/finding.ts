@@ -29,7 +29,7 @@ export interface ContractViolation extends SignatureParts {
   readonly rule: ContractRule;
   /** Other names of the same cause, which stored findings and `expected-findings` may have. */
   readonly former?: readonly FormerName[];
-  /** Of a leak: the symptoms that its other workers have once its reader has ended by itself. */
+  /** Of a leak: the symptoms of smaller leaks that its cause explains too. */
   readonly includes?: readonly string[];
   readonly expected: string;
   /** A clause that can stand alone. */

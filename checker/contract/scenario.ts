@@ -12,6 +12,10 @@ export const SECOND_EVENTS = [
 
 export type SecondEvent = (typeof SECOND_EVENTS)[number];
 
+/** The global variable that lets operators spill, and its assignment in `ServerSettings`. */
+export const SPILL_VARIABLE = 'tidb_enable_tmp_storage_on_oom';
+export const SPILLS_OFF = `${SPILL_VARIABLE} = OFF`;
+
 /** Settings of the whole server, which Wavetank changes only on servers of its own. */
 export interface ServerSettings {
   /** `tmp-storage-quota` of the configuration file, in bytes; absent: ample. */

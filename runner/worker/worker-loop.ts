@@ -88,7 +88,8 @@ async function runTask(task: WorkerTask, requests: Requests): Promise<WorkerAnsw
     const { run: options, out, reporting } = task;
     const { keeper, ...ending } = requests;
     const servers = targetOf(options).isSimulated ? {} : { keeper: await keeper() };
-    const how = { progress: progressToParent(), ...ending, isUnattended: true, ...reporting };
+    const progress = progressToParent(options.base !== undefined);
+    const how = { progress, ...ending, isUnattended: true, ...reporting };
     return (await run({ options, out, ...how, ...servers })).summary;
   }
   const stopping = (): boolean => requests.stopping() || requests.finishing() !== undefined;
@@ -97,7 +98,7 @@ async function runTask(task: WorkerTask, requests: Requests): Promise<WorkerAnsw
 }
 
 /** A new violation is sent at once. */
-function progressToParent(): Progress {
+function progressToParent(hasBase = false): Progress {
   let sent = { ms: 0, violations: 0 };
   return {
     ...SILENT,
@@ -109,7 +110,7 @@ function progressToParent(): Progress {
       sent = { ms, violations: violations.length };
       const runTimeUs = Math.max(1, safety.untilUs - safety.fromUs);
       const reached = Math.min(1, (nowUs - safety.fromUs) / runTimeUs);
-      const run = { phase, runTimeUs, breaches: state.breaches, violations };
+      const run = { phase, runTimeUs, hasBase, breaches: state.breaches, violations };
       process.send?.({ reached, run } satisfies FromWorker);
     },
   };

@@ -1,4 +1,9 @@
-import type { Scenario, ServerSettings } from '../../../checker/contract/scenario.ts';
+import {
+  type Scenario,
+  type ServerSettings,
+  SPILL_VARIABLE,
+  SPILLS_OFF,
+} from '../../../checker/contract/scenario.ts';
 import { ANALYZE_QUOTA } from '../../../checker/contract/scenario-sql.ts';
 import type { Choices } from '../../shared/choices.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
@@ -183,8 +188,7 @@ export function generateServerSettings(
     return { globals: [`${ARBITRATOR_MODE} = '${choices.pick(['standard', 'priority'])}'`] };
   if (round % 3 === 2 && !fixed.has(TMP_STORAGE_QUOTA))
     return { tmpStorageQuotaBytes: rows * choices.between(2, 60) };
-  const spills = 'tidb_enable_tmp_storage_on_oom';
-  return round > 2 && choices.oneIn(8) && !fixed.has(spills)
-    ? { globals: [`${spills} = OFF`] }
+  return round > 2 && choices.oneIn(8) && !fixed.has(SPILL_VARIABLE)
+    ? { globals: [SPILLS_OFF] }
     : {};
 }

@@ -103,3 +103,10 @@ test.each([1.4, 1.5, 2, 3])('a write that needs %d times the quota is found', as
   );
   expect(found).toMatch(/^excess memory: needs a larger quota than the base/);
 });
+
+test('a build that keeps the rows which its base streams needs a larger quota', async () => {
+  const streaming = { sort: 0, reader: 0.01, least: Number.POSITIVE_INFINITY };
+  expect(await differences(streaming, streaming)).toEqual([]);
+  const [found] = await differences({ ...streaming, reader: 2 }, streaming);
+  expect(found).toMatch(/^excess memory: needs a larger quota than the base in TableReader;/);
+});

@@ -67,8 +67,22 @@ const QUERIES: readonly Isolating[] = [
   [
     'WITH RECURSIVE r AS (SELECT id FROM source UNION SELECT id + 16384 FROM r WHERE id < 16384) SELECT COUNT(*) FROM r',
   ],
+  [`${GROUPED} JSON_LENGTH(JSON_ARRAYAGG(s)), JSON_LENGTH(JSON_OBJECTAGG(id, s)) FROM source`],
   ['SELECT /*+ USE_INDEX(source, k) */ s FROM source ORDER BY k'],
   ['SELECT /*+ USE_INDEX_MERGE(source, PRIMARY, k) */ s FROM source WHERE id < 9000 OR k < 9000'],
+];
+
+/** These release each batch of rows before the next, so they need far less than their input. */
+const STREAMING: readonly Isolating[] = [
+  ['SELECT MAX(TO_BASE64(s)) FROM source'],
+  ["SELECT TO_BASE64(s) FROM source WHERE TO_BASE64(s) > ''"],
+  ['SELECT /*+ STREAM_AGG() */ GROUP_CONCAT(s), COUNT(DISTINCT s) FROM source GROUP BY id'],
+  ['SELECT MAX(s) OVER (PARTITION BY id) FROM source'],
+  ['SELECT id FROM source ORDER BY TO_BASE64(s) LIMIT 10'],
+  ['SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) FROM source a JOIN source b ON a.id = b.id'],
+  [
+    'SELECT (SELECT /*+ NO_DECORRELATE() */ MAX(b.s) FROM source b WHERE b.id < 256 AND b.k > a.d) FROM digit a',
+  ],
 ];
 
 const COPY = 'INTO target SELECT * FROM source WHERE id < 8192';
@@ -80,6 +94,8 @@ const WRITES: readonly Isolating[] = [
   [`REPLACE ${COPY}`],
   ["UPDATE source SET s = 'x' WHERE id < 8192"],
   ['DELETE FROM source WHERE id < 8192'],
+  ["UPDATE source a JOIN digit b ON a.id DIV 64 = b.d SET a.s = 'x'"],
+  ['DELETE a FROM source a JOIN digit b ON a.id DIV 64 = b.d'],
   ['SELECT COUNT(*) FROM (SELECT id FROM source WHERE id < 8192 FOR UPDATE) q'],
 ];
 
@@ -89,6 +105,6 @@ function scenarioOf([sql, ...variables]: Isolating, past: readonly string[]): Sc
 }
 
 export const ISOLATING_STATEMENTS: readonly Scenario[] = [
-  ...QUERIES.map((query) => scenarioOf(query, [])),
+  ...[...QUERIES, ...STREAMING].map((query) => scenarioOf(query, [])),
   ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
 ];

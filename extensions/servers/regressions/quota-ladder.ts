@@ -61,10 +61,12 @@ export class QuotaLadder {
 
   /**
    * The quota under which the base just completes in memory. A query needs its peak, but the peak
-   * of a write leaves out its transaction's buffer, which counts against the quota too.
+   * of a write leaves out its transaction's buffer, which counts against the quota too. A statement
+   * that streams its rows on the base gets the least quota, because the build may keep them all.
    */
   private async leastQuotaInMemory(): Promise<number | undefined> {
-    let lacksBytes = this.baselines.base.needBytes / Math.sqrt(PRECISION);
+    const needBytes = Math.max(this.baselines.base.needBytes, LEAST_QUOTA_BYTES);
+    let lacksBytes = needBytes / Math.sqrt(PRECISION);
     let fitsBytes = lacksBytes * PRECISION;
     for (let step = 0; ; step++) {
       const outcome = await this.outcome('base', fitsBytes);

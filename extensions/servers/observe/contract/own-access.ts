@@ -5,7 +5,11 @@ import type {
   Aftermath,
   ExecutionRecord,
 } from '../../../../checker/contract/execution.ts';
-import type { SecondEvent, ServerSettings } from '../../../../checker/contract/scenario.ts';
+import {
+  type SecondEvent,
+  type ServerSettings,
+  SPILL_VARIABLE,
+} from '../../../../checker/contract/scenario.ts';
 import { pinnedSettings } from '../../../../runner/phases/pinned-settings.ts';
 import type { RunOptions } from '../../../../runner/settings/options.ts';
 import { inSession, rowsOrNone } from '../../connect/server-queries.ts';
@@ -60,7 +64,7 @@ export class OwnAccess extends RealAccess {
   }: ServerSettings): Promise<boolean> {
     const create = `CREATE DATABASE IF NOT EXISTS \`${this.database}\``;
     const isEmptied = await this.own.restart({ 'tmp-storage-quota': tmpStorageQuotaBytes }, create);
-    const defaults = [MEMORY_BOUND, 'tidb_enable_tmp_storage_on_oom = ON'].filter(
+    const defaults = [MEMORY_BOUND, `${SPILL_VARIABLE} = ON`].filter(
       (assignment) => !this.fixed.has(assignment.split(' ')[0] ?? ''),
     );
     // With TiKV, the variables of the previous round have survived the restart.
