@@ -6,14 +6,14 @@ import { ifPossible } from '../../base/if-possible.ts';
 import { packageRoot } from '../../package-root.ts';
 import { condaProgram, systemProgram } from '../programs/system-package.ts';
 
-const STAND_INS = join(packageRoot(), 'testing/actions/stand-ins');
+const MOCKS = join(packageRoot(), 'testing/actions/mocks');
 
 /** The folder of each action. act has a built-in replacement for actions/checkout. */
 const ACTIONS: Readonly<Record<string, string>> = {
-  'actions/cache@v5': join(STAND_INS, 'cache'),
-  'actions/upload-artifact@v7': join(STAND_INS, 'upload-artifact'),
-  'actions/setup-node@v6': join(STAND_INS, 'nothing'),
-  'mikepenz/action-junit-report@v6': join(STAND_INS, 'nothing'),
+  'actions/cache@v5': join(MOCKS, 'cache'),
+  'actions/upload-artifact@v7': join(MOCKS, 'upload-artifact'),
+  'actions/setup-node@v6': join(MOCKS, 'nothing'),
+  'mikepenz/action-junit-report@v6': join(MOCKS, 'nothing'),
 };
 
 /** act looks for an outbound address and for new versions, so it gets only loopback. */
@@ -62,7 +62,7 @@ export class ActRepository {
     const [bin, home] = [join(folder, 'bin'), join(folder, 'home')];
     const kept = ['cache', 'artifacts', 'issue'].map((name) => join(this.services, name));
     for (const path of [this.checkout, bin, home, ...kept]) mkdirSync(path, { recursive: true });
-    copyFileSync(join(STAND_INS, 'gh'), join(bin, 'gh'));
+    copyFileSync(join(MOCKS, 'gh'), join(bin, 'gh'));
     systemProgram('jq', 'jq');
     const { PATH } = process.env;
     // Nothing else is inherited, because these tests may themselves run in GitHub Actions.
