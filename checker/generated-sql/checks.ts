@@ -142,7 +142,7 @@ function violationOf(op: Op, mismatch: Mismatch, seen: Comparisons): StatedViola
   return {
     message: say`${violation}: expected ${{ value: expected }}, got ${{ value: observed }}${remark}`,
     ...(variant !== undefined && { variant }),
-    ops: [op.index, ...transactions.slice(1).flatMap((one) => one.op ?? [])],
+    ops: transactions.flatMap((one) => one.op ?? []),
     evidence: {
       kind: 'symptom',
       // A mismatch that needs faults or other clients may come from any layer.
@@ -150,7 +150,7 @@ function violationOf(op: Op, mismatch: Mismatch, seen: Comparisons): StatedViola
       expected,
       observed,
       statement: { sql },
-      ...(transactions.length > 0 && { transactions }),
+      transactions,
       ...(rows && { rows: { ...rows, title: compared } }),
       ...(saved && { script: saved }),
     },

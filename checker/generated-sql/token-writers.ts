@@ -29,6 +29,6 @@ export class TokenWriters {
   involvedIn(op: Op, { check, expected }: Mismatch): InvolvedTransaction[] {
     const token = check === 'conflicts' ? /\btoken (\d+)/.exec(expected)?.[1] : undefined;
     const others = this.writers.get(token ?? '')?.filter((one) => one.op !== op.index) ?? [];
-    return others.length === 0 ? [] : [involved(op, 'saw the impossible result'), ...others];
+    return [involved(op, 'saw the impossible result'), ...others];
   }
 }

@@ -45,7 +45,7 @@ test('a commit that was reported as failed is found; the earliest is the cause',
     ['fail', 'committed'],
     ['ok', 'rolled back'],
   ]);
-  expect(result).toMatchObject({ verdict: 'invalid', ops: [1], atUs: 1 });
+  expect(result).toMatchObject({ verdict: 'invalid', ops: [1, 2], atUs: 1 });
   expect(result.cause).toBe(
     'txn #1 was reported as failed (Lost connection), but its transaction was committed; 1 more was misreported',
   );

@@ -11,6 +11,9 @@ import type { Op } from '../history.ts';
  */
 const CLAIMS = 32_768;
 
+/** The violation lists so many operations, because any of them may have damaged data. */
+const LISTED = 16;
+
 const NO_RESPONSE = 'its commit request got no response';
 
 interface Outcomes {
@@ -61,6 +64,7 @@ export class AcknowledgedOutcomes {
   private tookEffect = 0;
   private wrong: Misreport | undefined = undefined;
   private others = 0;
+  private readonly listed: number[] = [];
 
   constructor(private readonly truth: Truth) {}
 
@@ -118,7 +122,7 @@ export class AcknowledgedOutcomes {
     const isLost = fate === 'lost';
     return {
       message: say`${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`,
-      ops: [index],
+      ops: [...new Set([index, ...this.listed])],
       evidence: {
         kind: isLost ? 'symptom' : 'cause',
         component: isLost ? 'unknown' : 'client',
@@ -152,6 +156,7 @@ export class AcknowledgedOutcomes {
 
   private blame(claim: Claim, fate: string): void {
     if (this.wrong !== undefined) this.others++;
+    if (this.listed.length < LISTED) this.listed.push(claim.index);
     if (this.wrong === undefined || claim.atUs < this.wrong.claim.atUs)
       this.wrong = { claim, fate };
   }

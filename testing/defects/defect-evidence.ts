@@ -20,7 +20,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'txn.inMemLockLostOnTransfer': ['transaction', 0, 0, 'in-memory pessimistic lock'],
   'txn.maxTsNotSynced': ['transaction', 1, 1, 'had not yet synced its max_ts'],
   'txn.commitReportedConflict': ['transaction', 1, 1, 'but a retried prewrite of'],
-  'txn.lazyCheckInconsistent': ['sql', 0, 0, 'expected error 1062'],
+  'txn.lazyCheckInconsistent': ['sql', 0, 1, 'expected error 1062'],
   'gc.ignoresRunningTransactions': ['gc', 0, 1, 'had been open for'],
   'gc.resolveNotRetried': ['gc', 1, 1, 'but had not resolved the lock'],
   'raft.snapshotKeepsRange': ['region', 0, 0, 'with another key range'],

@@ -26,10 +26,12 @@ export function isLinked(
 
 /**
  * Whether a faulty step may appear in the evidence of a symptom, as its cause or as a suspect.
- * Without a link, a violation that the run has reported is a failure of its own. So a suspect is
- * always a step that only the replay has seen, when it checked the responses outside the sample.
+ * Without a link, a violation that the run has reported is a failure of its own, unless it has
+ * recurred in an operation of the symptom. Any other suspect is a step that only the replay has
+ * seen, when it checked the responses outside the sample.
  */
 export function mayExplain(symptom: Evidence, step: ObservedViolation, run: Run): boolean {
   const isReported = run.summary.violations?.some(({ rule }) => rule === step.rule) === true;
-  return !isReported || isLinked(symptom, step.evidence, run);
+  const hasRecurred = symptom.transactions?.some(({ op = -1 }) => step.ops?.includes(op)) === true;
+  return !isReported || hasRecurred || isLinked(symptom, step.evidence, run);
 }
