@@ -68,7 +68,12 @@ const OF_SERVERS: TargetWording = {
   seed: ({ seed }) => seed,
   length(summary) {
     const length = clockOf(summary);
-    return { brief: length, withWallTime: length, verbose: `${length} wall-clock time` };
+    const inAll = summary.base ? `; ${wallTimeOf(summary)} with the comparison` : '';
+    return {
+      brief: length,
+      withWallTime: length + inAll,
+      verbose: `${length} wall-clock time${inAll}`,
+    };
   },
   facts: (summary) => [
     ['preset', summary.preset],

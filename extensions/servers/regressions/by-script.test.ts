@@ -7,8 +7,11 @@ import type { Baseline } from '../findings/script-runner.ts';
 import { type LabelledFinding, labelByScripts, type ScriptRepeater } from './by-script.ts';
 import { SearchSamples } from './samples.ts';
 
-/** Whether an execution fails, by its statement and by the restarts and executions before it. */
-type Defect = (sql: string, state: { restarts: number; executions: number }) => boolean;
+/** Whether an execution fails, by its statement, its quota, and what has preceded it. */
+type Defect = (
+  sql: string,
+  state: { restarts: number; executions: number; quotaBytes: number },
+) => boolean;
 
 function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
   const state = { restarts: 0, executions: 0 };
@@ -17,7 +20,7 @@ function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
     withValues: async (finding) => finding,
     baselineOf: async (repro) => obstacle ?? (repro as Baseline),
     async execute(finding, { scenario }) {
-      const failed = Number(fails(scenario.sql, state));
+      const failed = Number(fails(scenario.sql, { ...state, quotaBytes: scenario.quotaBytes }));
       state.executions++;
       return { rate: { failed, of: 1 }, finding, others: [] };
     },
@@ -25,8 +28,8 @@ function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
 }
 
 function leakOf(sql: string, ending: ExecutionRecord['ending']): ExecutionRecord {
-  const scenario = { setup: [], settings: [], past: [], sql, quotaBytes: 1 };
-  return { sql, quotaBytes: 1, ending, operators: ['Sort'], leakedFiles: 1, scenario };
+  const scenario = { setup: [], settings: [], past: [], sql, quotaBytes: 4096 };
+  return { sql, quotaBytes: 4096, ending, operators: ['Sort'], leakedFiles: 1, scenario };
 }
 
 async function labelOf(
@@ -62,6 +65,15 @@ test('a script that fails on both is inherited after one repetition on each', as
   const once = { failed: 1, of: 1 };
   const { label } = (await labelOf(always(), always())) ?? {};
   expect(label).toMatchObject({ name: 'inherited', fails: false, build: once, base: once });
+});
+
+test('a defect that the base shows under another quota is inherited', async () => {
+  const base = repeaterWith((_, { quotaBytes }) => quotaBytes <= 1024);
+  expect((await labelOf(always(), base))?.label).toMatchObject({
+    name: 'inherited',
+    fails: false,
+    reason: expect.stringMatching(/0 of 8 on the base, which fails under a quota of 1.0 KiB/),
+  });
 });
 
 test('a script that fails on neither is unconfirmed', async () => {

@@ -1,5 +1,6 @@
 /** Labels findings by executing their scripts on both builds, without faults. */
 import { groupBy } from '../../../base/group-by.ts';
+import { formatSize } from '../../../base/size.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
@@ -14,6 +15,7 @@ import {
   recursOnBuildAlone,
   shareOf,
 } from './evidence.ts';
+import { otherQuotaOnBase } from './other-quotas.ts';
 import { allEnded, onBoth, type Sides } from './sides.ts';
 
 /** Repetitions on the build of a script that has not failed yet. The time left decides. */
@@ -21,6 +23,9 @@ const TRIES = { least: 3, most: 30 };
 
 /** A script that has failed mostly on the build goes on for this long, even after the deadline. */
 const DECISION_US = 120 * SECOND_US;
+
+/** The base executes a script under other quotas for at most this long. */
+const OTHER_QUOTAS_US = 20 * SECOND_US;
 
 /** A script that fails less often could not be decided in that time. */
 const LEAST_SHARE = 0.1;
@@ -123,6 +128,8 @@ class ScriptTest {
       if (side === 'build' && !isWorthMore(rates, spentUs, shareUs, isFirst ? TRIES.least : 1))
         break;
       if (side === 'build' && !hasRestarted && rates.build.failed >= FAILURES_BEFORE_RESTART) {
+        const inherited = await this.underOtherQuota(baselines.base);
+        if (inherited !== undefined) return inherited;
         // What earlier statements have left in one process must not pass for a regression.
         hasRestarted = true;
         this.restart();
@@ -135,6 +142,17 @@ class ScriptTest {
       return this.result(`on the ${side}, ${obstacle}`);
     }
     return this.result();
+  }
+
+  private async underOtherQuota(baseline: Baseline): Promise<LabelledFinding | undefined> {
+    const untilUs = this.work.nowUs() + OTHER_QUOTAS_US;
+    const stopping = (): boolean => this.work.stopping() || this.work.nowUs() > untilUs;
+    const work = { repeater: this.sides.base, baseline, stopping };
+    const bytes = await otherQuotaOnBase(this.finding, work);
+    if (bytes === undefined) return undefined;
+    const { label, ...finding } = this.result();
+    const reason = `${label.reason}, which fails under a quota of ${formatSize(bytes)} instead`;
+    return { ...finding, label: { ...label, name: 'inherited', fails: false, reason } };
   }
 
   /** An obstacle counts only if a restart does not remove it. */

@@ -5,7 +5,8 @@
  *     the findings of the run ─────────────────────────────────┴▶ by-script.ts ─▶ by-seed.ts
  *
  * `compare.ts` takes these steps, and `labelled-result.ts` applies their labels to the verdict.
- * `sides.ts` starts the two builds, and `evidence.ts` has the statistical test.
+ * `sides.ts` starts the two builds, and `evidence.ts` has the statistical test. `other-quotas.ts`
+ * recognises a defect of the base that has only moved to another quota.
  */
 
 export { comparerOf } from './compare.ts';

@@ -25,6 +25,7 @@ const SETTINGS = [
 
 const JOINED = 'FROM source a JOIN source b ON a.k = b.id';
 const GROUPED = 'SELECT /*+ HASH_AGG() */';
+const CORRELATED = 'a.id < 512 AND a.k > o.d';
 const MATERIALIZED = 'WITH w AS (SELECT * FROM source)';
 
 /** A statement, and the variables that choose the implementation of its operator. */
@@ -72,7 +73,7 @@ const QUERIES: readonly Isolating[] = [
   ['SELECT /*+ USE_INDEX_MERGE(source, PRIMARY, k) */ s FROM source WHERE id < 9000 OR k < 9000'],
 ];
 
-/** These release each batch of rows before the next, so they need far less than their input. */
+/** These release each batch of rows before the next, so they need less than their input. */
 const STREAMING: readonly Isolating[] = [
   ['SELECT MAX(TO_BASE64(s)) FROM source'],
   ["SELECT TO_BASE64(s) FROM source WHERE TO_BASE64(s) > ''"],
@@ -80,10 +81,16 @@ const STREAMING: readonly Isolating[] = [
   ['SELECT MAX(s) OVER (PARTITION BY id) FROM source'],
   ['SELECT id FROM source ORDER BY TO_BASE64(s) LIMIT 10'],
   ['SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) FROM source a JOIN source b ON a.id = b.id'],
-  [
-    'SELECT (SELECT /*+ NO_DECORRELATE() */ MAX(b.s) FROM source b WHERE b.id < 256 AND b.k > a.d) FROM digit a',
-  ],
 ];
+
+/** An Apply opens its inner side for each outer row, which must release its memory each time. */
+const REOPENED: readonly Isolating[] = [
+  `a.s FROM source a WHERE ${CORRELATED} AND TO_BASE64(a.s) > '' LIMIT 1`,
+  `a.s FROM source a WHERE ${CORRELATED} ORDER BY TO_BASE64(a.s) LIMIT 1`,
+  `/*+ HASH_AGG() */ MAX(a.s) FROM source a WHERE ${CORRELATED} GROUP BY a.k DIV 1 LIMIT 1`,
+  `/*+ HASH_JOIN(a, b) */ b.s ${JOINED} WHERE ${CORRELATED} AND b.id < 2048 LIMIT 1`,
+  `/*+ INL_HASH_JOIN(b) */ b.s ${JOINED} WHERE ${CORRELATED} LIMIT 1`,
+].map((inner) => [`SELECT (SELECT ${inner}) FROM digit o WHERE o.d < 64`]);
 
 const COPY = 'INTO target SELECT * FROM source WHERE id < 8192';
 
@@ -105,6 +112,6 @@ function scenarioOf([sql, ...variables]: Isolating, past: readonly string[]): Sc
 }
 
 export const ISOLATING_STATEMENTS: readonly Scenario[] = [
-  ...[...QUERIES, ...STREAMING].map((query) => scenarioOf(query, [])),
+  ...[...QUERIES, ...STREAMING, ...REOPENED].map((query) => scenarioOf(query, [])),
   ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
 ];

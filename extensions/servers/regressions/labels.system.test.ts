@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { lengthOfRun } from '../../../reports/wording/target-wording.ts';
 import type { SoakReport } from '../../../runner/soak/soak-report.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
@@ -71,6 +72,7 @@ test(
     const { run } = machineWith(`[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`, '');
     const { summary } = await run().report();
     expect(summary).toMatchObject({ verdict: 'valid', base: { regressions: 0, unconfirmed: 1 } });
+    expect(lengthOfRun(summary).withWallTime).toMatch(/^[\d:]+; .+ with the comparison$/);
   },
   LONG_MS,
 );

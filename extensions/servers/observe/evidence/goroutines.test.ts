@@ -18,6 +18,16 @@ test('a worker that waits for a row lock belongs to its statement, and is not bl
   expect(goroutines).toMatchObject([{ role: 'worker', isBlocked: false }]);
 });
 
+test('ANALYZE is blocked while it waits for its workers in an errgroup', () => {
+  const goroutines = parsed(
+    'sync.(*WaitGroup).Wait',
+    'golang.org/x/sync/errgroup.(*Group).Wait',
+    `${TIDB}/executor.(*AnalyzeExec).waitFinish`,
+    `${TIDB}/server.(*clientConn).dispatch`,
+  );
+  expect(goroutines).toMatchObject([{ role: 'connection', isBlocked: true }]);
+});
+
 test("an operator that one of the server's own loops has called is internal", () => {
   const goroutines = parsed(
     `${TIDB}/executor.(*SelectLockExec).Next`,

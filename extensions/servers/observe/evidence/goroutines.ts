@@ -38,8 +38,8 @@ const OWNS_SESSION = /^(?:server|session|domain|ddl|statistics|ttl|timer|disttas
  */
 const BLOCKED = /^(?:chan |select|semacquire|sync\.)/;
 
-/** The runtime's own frames, above the code that waits. */
-const RUNTIME = /^(?:runtime|sync|internal)\b/;
+/** The frames of the runtime and of `errgroup`, above the code that waits. */
+const RUNTIME = /^(?:runtime|sync|internal|golang\.org\/x\/sync\/errgroup)\b/;
 
 export function statementGoroutines(dump: string): Goroutine[] {
   return dump
