@@ -191,25 +191,29 @@ describe.each([
   });
 });
 
-describe('what version 0.7.0 has written', () => {
-  const STORE = fileURLToPath(new URL('../testing/releases/0.7.0/', import.meta.url));
+describe.each([
+  ['0.7.0', 'kept/ledger/20270104T054800Z-1', '6903e73cbcf3a734'],
+  ['0.8.0', 'kept/bank/20270104T220840Z-1', '83d892f7ffc63bc8'],
+])('what version %s has written', (release, run, lastHash) => {
+  const STORE = fileURLToPath(new URL(`../testing/releases/${release}/`, import.meta.url));
 
   test('replays with the same trace, and fails again', async () => {
-    const run = 'kept/ledger/20270104T054800Z-1';
     const { stdout } = await wavetankIn(STORE, 'replay', run, '--json');
     expect(JSON.parse(stdout)).toMatchObject({ same: true, verdict: 'invalid' });
   });
 
-  test('resumes as a soak whose last seed has the trace that 0.7.0 gave it', async () => {
+  test('resumes as a soak whose last seed has the trace that it had then', async () => {
     const home = temporaryFolder();
     cpSync(STORE, home, { recursive: true });
     const resume = [PROGRAM, 'soak', '--resume', 'kept/soak/night', '--jobs=1'];
     await execa(process.execPath, resume, { cwd: home });
     const results = readResultsLog(join(home, 'kept/soak/night/ledger.ndjson'));
     expect(results.map(({ outcome }) => outcome)).toEqual(['valid', 'valid', 'valid']);
-    expect(results.at(-1)?.hash).toBe('6903e73cbcf3a734');
+    expect(results.at(-1)?.hash).toBe(lastHash);
   });
+});
 
+describe('a run with the `expected-findings` of versions 0.7.0 and 0.8.0', () => {
   test.each([
     ['bank --read-lock=none --txn-mode=pessimistic --concurrency=8', 'bank.balances: wrong-total'],
     ['ledger --preset=hot --bug=tso.windowTooLong', 'tso.window'],
@@ -217,7 +221,7 @@ describe('what version 0.7.0 has written', () => {
       'memory --bug=mem.cancelUntyped',
       'session panic: untyped cancellation,quota.server-limit.kill: 1105',
     ],
-  ])('accepts the failure of %s with the entries that it offered', async (flags, entries) => {
+  ])('accepts the failure of %s with its stored entries', async (flags, entries) => {
     const run = `run ${flags} --run-time=2s --nemesis=none --seed=1 --no-config --json`.split(' ');
     const accepting = [...run, `--expected-findings=${entries}`];
     const { exitCode, stdout } = await wavetankIn(temporaryFolder(), ...accepting);

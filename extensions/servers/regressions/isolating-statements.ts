@@ -88,9 +88,16 @@ const REOPENED: readonly Isolating[] = [
   `a.s FROM source a WHERE ${CORRELATED} AND TO_BASE64(a.s) > '' LIMIT 1`,
   `a.s FROM source a WHERE ${CORRELATED} ORDER BY TO_BASE64(a.s) LIMIT 1`,
   `/*+ HASH_AGG() */ MAX(a.s) FROM source a WHERE ${CORRELATED} GROUP BY a.k DIV 1 LIMIT 1`,
-  `/*+ HASH_JOIN(a, b) */ b.s ${JOINED} WHERE ${CORRELATED} AND b.id < 2048 LIMIT 1`,
+  `RANK() OVER (ORDER BY a.s) FROM source a WHERE ${CORRELATED} LIMIT 1`,
+  `/*+ HASH_JOIN(a, b) */ b.s FROM source a JOIN source b USING (id) WHERE ${CORRELATED} LIMIT 1`,
   `/*+ INL_HASH_JOIN(b) */ b.s ${JOINED} WHERE ${CORRELATED} LIMIT 1`,
 ].map((inner) => [`SELECT (SELECT ${inner}) FROM digit o WHERE o.d < 64`]);
+
+/** The optimizer executes these subqueries one after the other, and closes each before the next. */
+const CLOSED: readonly Isolating[] = [
+  `(SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED} WHERE a.id < 8192)`,
+  `(${GROUPED} COUNT(DISTINCT s) FROM source WHERE id < 8192)`,
+].map((subquery) => [`SELECT ${subquery}, ${subquery}, ${subquery}`]);
 
 const COPY = 'INTO target SELECT * FROM source WHERE id < 8192';
 
@@ -112,6 +119,6 @@ function scenarioOf([sql, ...variables]: Isolating, past: readonly string[]): Sc
 }
 
 export const ISOLATING_STATEMENTS: readonly Scenario[] = [
-  ...[...QUERIES, ...STREAMING, ...REOPENED].map((query) => scenarioOf(query, [])),
+  ...[...QUERIES, ...STREAMING, ...REOPENED, ...CLOSED].map((query) => scenarioOf(query, [])),
   ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
 ];

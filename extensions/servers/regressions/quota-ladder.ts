@@ -126,11 +126,14 @@ export class QuotaLadder {
     // The peak of a reader varies with the timing of its responses, so one difference is no proof.
     const first = await compareOperators();
     const changed = first !== undefined && first === (await compareOperators()) && first;
-    const spilledBy = [...this.spilledBy];
+    // A plan does not show the operators of the subqueries that the optimizer has executed.
+    const { operators } = baselines.build;
+    const suspects =
+      operators.join() === 'Projection' ? [] : suspectsAmong(operators, [...this.spilledBy]);
     return {
       outcome,
       quotaBytes: rounded(quotaBytes),
-      operators: changed ? [changed] : suspectsAmong(baselines.build.operators, spilledBy),
+      operators: changed ? [changed] : suspects,
       ...(change === 'escapes' ? { escapes: true } : changed !== false && { holdsMore: true }),
     };
   }
