@@ -198,6 +198,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly spinning?: string;
   /** Only on the simulation: the time since its last allocation minus the stores' queue time. */
   readonly idleSeconds?: number;
+  /** Of a statement that timed out: the part of `seconds` that it took to stop after its KILL. */
+  readonly secondsAfterKill?: number;
   /**
    * Only on the simulation: the most that other operators held above the quota while a Sort or TopN
    * was due to spill. As in TiDB, no other action runs during that time.

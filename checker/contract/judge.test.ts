@@ -168,3 +168,9 @@ test.each([MIB / 2, MIB, 4 * MIB])(
     expect(rulesAt(quotaBytes + 9 * MIB)).toEqual(['quota.enforced']);
   },
 );
+
+test('a long wait for the effect of KILL does not count as time without progress', () => {
+  const slow = { ...SPILLED, ending: 'timed out', seconds: 58 } as const;
+  expect(judge(slow)).toMatchObject([{ rule: 'quota.ends', caveat: 'it may only be slow' }]);
+  expect(judge({ ...slow, secondsAfterKill: 48 })).toEqual([]);
+});

@@ -256,7 +256,8 @@ function stall(record: ExecutionRecord): ContractViolation | undefined {
     const symptom = `${facts.symptom} at ${topFrame(reader)}`;
     return { ...stalled, symptom, suspects: [], former: [{ symptom: facts.symptom, suspects }] };
   }
-  if ((idleSeconds ?? seconds) <= MAX_IDLE_SECONDS) return undefined;
+  const secondsUntilKill = seconds - (record.secondsAfterKill ?? 0);
+  if ((idleSeconds ?? secondsUntilKill) <= MAX_IDLE_SECONDS) return undefined;
   if (idleSeconds === undefined)
     return {
       ...facts,

@@ -29,7 +29,8 @@ export interface TimeLimits {
 }
 
 /** The outcome of a statement that timed out, hung or was interrupted. */
-export interface Overdue extends Pick<ExecutionRecord, 'blocked' | 'spinning'> {
+export interface Overdue
+  extends Pick<ExecutionRecord, 'blocked' | 'spinning' | 'secondsAfterKill'> {
   readonly ending: 'timed out' | 'hung' | 'interrupted';
   readonly error: string;
 }
@@ -106,6 +107,7 @@ export class Supervisor {
   private async end(endsWithin: EndsWithin, limits: TimeLimits): Promise<Overdue> {
     const { limitUs, killLimitUs = KILL_LIMIT_US } = limits;
     const name = `connection ${this.connection.id}`;
+    const killedUs = this.connection.nowUs();
     const wasSent = await this.kill();
     const end = await this.waitAfterKill(endsWithin, wasSent, limits);
     if (wasSent && typeof end !== 'string') {
@@ -119,8 +121,11 @@ export class Supervisor {
         ending: 'interrupted',
         error: end === 'ended' ? 'the statement was killed' : running,
       };
-    if (end === 'ended')
-      return { ending: 'timed out', error: `${KILLED_AT_LIMIT} of ${span(limitUs)}` };
+    if (end === 'ended') {
+      const error = `${KILLED_AT_LIMIT} of ${span(limitUs)}`;
+      const secondsAfterKill = Math.floor((this.connection.nowUs() - killedUs) / SECOND_US);
+      return { ending: 'timed out', error, ...(secondsAfterKill > 0 && { secondsAfterKill }) };
+    }
     const limit = `its limit of ${span(limitUs)}`;
     if (!wasSent || !isStillListed)
       return { ending: 'timed out', error: `no response within ${limit}, and ${running}` };
