@@ -31,3 +31,11 @@ test('the last valid night before a failure is not one without a verdict', () =>
   expect(lastValidNight(grid, '2026-11-04T01:00:00Z')?.commit).toBe('abc');
   expect(lastValidNight(grid, '2026-11-02T01:00:00Z')).toBeUndefined();
 });
+
+test('a row names the target of the result that its latest cell shows', () => {
+  const soaks = [
+    soak('2026-11-04T02:00:00Z', { tested: 'v8.5.0' }),
+    soak('2026-11-04T01:00:00Z', { tested: 'v5.5.0', verdict: 'invalid' }),
+  ];
+  expect(nightGrid({ runs: [], soaks }).rows).toMatchObject([{ tested: 'v5.5.0' }]);
+});

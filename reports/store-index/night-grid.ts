@@ -19,7 +19,7 @@ export interface GridNight {
 
 export interface GridRow {
   readonly job: string;
-  /** The target of its latest result. */
+  /** The target of the result in its latest cell. */
   readonly tested: string;
   /** For each night, its result with the worst verdict; undefined if the job did not run. */
   readonly cells: readonly (Result | undefined)[];
@@ -36,11 +36,10 @@ const NIGHTS_SHOWN = 30;
 export function nightGrid({ runs, soaks }: StoreIndex): NightGrid {
   const results = [...soaks, ...runs.filter(({ soak }) => soak === '')];
   const nights = byNight(results).slice(0, NIGHTS_SHOWN);
-  const rows = [...groupBy(nights.flat(), jobOf)].map(([job, [latest]]) => ({
-    job,
-    tested: latest.tested ?? '',
-    cells: nights.map((night) => worstOf(night.filter((one) => jobOf(one) === job))).reverse(),
-  }));
+  const rows = [...groupBy(nights.flat(), jobOf).keys()].map((job) => {
+    const cells = nights.map((night) => worstOf(night.filter((one) => jobOf(one) === job)));
+    return { job, tested: cells.find(Boolean)?.tested ?? '', cells: cells.reverse() };
+  });
   return { nights: nights.map(summarise).reverse(), rows };
 }
 
