@@ -23,7 +23,7 @@ const PICTURES: readonly Picture[] = [
   { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },
   { file: 'shrunk.webp', command: /^npx wavetank shrink$/, height: 900 },
   { file: 'application.webp', command: /vitest run/, height: 900 },
-  { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 800 },
+  { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 620 },
 ];
 
 /** A third of the size of a PNG, and text stays sharp. */
