@@ -66,6 +66,11 @@ export class ScenarioTables {
   /** The next scenario gets tables under new names, as when rows of these may still be locked. */
   abandon(): void {
     this.keep();
+    this.forget();
+  }
+
+  /** The next scenario drops these tables and creates its own, even if they are the same. */
+  forget(): void {
     this.setup = undefined;
   }
 

@@ -103,6 +103,11 @@ export class FindingRepeater {
     this.hangs = 0;
   }
 
+  /** The next script creates its tables again, which on TiKV would survive a restart. */
+  forgetTables(): void {
+    this.runner.tables.forget();
+  }
+
   /**
    * Executes the whole script of a finding, as often as its saved rate needs to show it. Once it
    * has failed, the usual number is enough.

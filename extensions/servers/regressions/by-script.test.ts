@@ -10,13 +10,14 @@ import { SearchSamples } from './samples.ts';
 /** Whether an execution fails, by its statement, its quota, and what has preceded it. */
 type Defect = (
   sql: string,
-  state: { restarts: number; executions: number; quotaBytes: number },
+  state: { restarts: number; tables: number; executions: number; quotaBytes: number },
 ) => boolean;
 
 function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
-  const state = { restarts: 0, executions: 0 };
+  const state = { restarts: 0, tables: 0, executions: 0 };
   return {
     begin: () => void state.restarts++,
+    forgetTables: () => void state.tables++,
     withValues: async (finding) => finding,
     baselineOf: async (repro) => obstacle ?? (repro as Baseline),
     async execute(finding, { scenario }) {
@@ -90,6 +91,11 @@ test('a single failure on the build does not fail the run', async () => {
 test('a failure that a restart removes is no regression', async () => {
   const damaged = repeaterWith((_, { restarts }) => restarts === 0);
   expect((await labelOf(damaged, never()))?.label.fails).toBe(false);
+});
+
+test('a difference that lasts only as long as two sets of tables is no regression', async () => {
+  const base = repeaterWith((_, { tables }) => tables >= 2);
+  expect((await labelOf(always(), base))?.label.name).toBe('inherited');
 });
 
 test('a regression is found among many inherited executions with its signature', async () => {

@@ -30,12 +30,15 @@ const OTHER_QUOTAS_US = 20 * SECOND_US;
 /** A script that fails less often could not be decided in that time. */
 const LEAST_SHARE = 0.1;
 
-/** After so many failures on the build, both servers are restarted. */
+/**
+ * From this failure on the build on, both servers restart and get new tables after each one. The
+ * repetitions in one process and on one set of tables are not independent.
+ */
 const FAILURES_BEFORE_RESTART = 2;
 
 export type ScriptRepeater = Pick<
   FindingRepeater,
-  'begin' | 'baselineOf' | 'execute' | 'withValues'
+  'begin' | 'forgetTables' | 'baselineOf' | 'execute' | 'withValues'
 >;
 
 export interface ScriptWork {
@@ -121,19 +124,17 @@ class ScriptTest {
     if (typeof baselines.base === 'string')
       return this.onBuildAlone(baselines.build, baselines.base);
     const fromUs = work.nowUs();
-    let hasRestarted = false;
+    let restartAfter = FAILURES_BEFORE_RESTART;
     while (decisionOf(rates, scripts) === undefined && !work.stopping()) {
       const side = nextSide(rates);
       const spentUs = work.nowUs() - fromUs;
       if (side === 'build' && !isWorthMore(rates, spentUs, shareUs, isFirst ? TRIES.least : 1))
         break;
-      if (side === 'build' && !hasRestarted && rates.build.failed >= FAILURES_BEFORE_RESTART) {
-        const inherited = await this.underOtherQuota(baselines.base);
-        if (inherited !== undefined) return inherited;
-        // What earlier statements have left in one process must not pass for a regression.
-        hasRestarted = true;
-        this.restart();
-        await this.prepare();
+      if (side === 'build' && rates.build.failed === restartAfter) {
+        const isFirstRestart = restartAfter++ === FAILURES_BEFORE_RESTART;
+        const inherited = isFirstRestart && (await this.underOtherQuota(baselines.base));
+        if (inherited) return inherited;
+        await this.restart();
       }
       const obstacle = await this.execute(side, baselines[side] as Baseline);
       if (obstacle === undefined) continue;
@@ -167,8 +168,12 @@ class ScriptTest {
     });
   }
 
-  private restart(): void {
-    for (const repeater of Object.values(this.sides)) repeater.begin();
+  private async restart(): Promise<void> {
+    for (const repeater of Object.values(this.sides)) {
+      repeater.begin();
+      repeater.forgetTables();
+    }
+    await this.prepare();
   }
 
   /** Returns why it could not be executed, if a restart does not help either. */
@@ -227,7 +232,7 @@ function isWorthMore(
 ): boolean {
   const { build, base } = rates;
   if (build.of < leastTries) return true;
-  // The script already fails the run, and one or two more failures make it a regression.
+  // The script already fails the run, and a few more failures make it a regression.
   if (recursOnBuildAlone(rates) && build.of < TRIES.most) return true;
   if (build.failed === 0) return spentUs < shareUs && build.of < TRIES.most;
   const isPromising = shareOf(build) >= Math.max(LEAST_SHARE, 4 * shareOf(base));

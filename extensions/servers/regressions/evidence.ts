@@ -20,6 +20,9 @@ const PRIORS = { build: [0.5, 0.5], base: [0.25, 10] } as const;
 /** A failure often costs seconds and a pass does not, so the base gets more repetitions. */
 const BASE_PER_BUILD = 4;
 
+/** Fewer failures would not span the restarts that `by-script.ts` makes between them. */
+const LEAST_FAILURES = 5;
+
 export interface BuildRates {
   readonly build: Rate;
   readonly base: Rate;
@@ -61,7 +64,8 @@ export function nextSide({ build, base }: BuildRates): keyof BuildRates {
 export function decisionOf(rates: BuildRates, scripts: number): Label['name'] | undefined {
   const { build, base } = rates;
   if (base.failed > 0 && shareOf(base) >= shareOf(build) / 2) return 'inherited';
-  return evidenceOf(rates) >= scripts / FALSE_ALARM ? 'regression' : undefined;
+  const isProven = build.failed >= LEAST_FAILURES && evidenceOf(rates) >= scripts / FALSE_ALARM;
+  return isProven ? 'regression' : undefined;
 }
 
 /** Whether the evidence would suffice if the script were not counted as one of many. */

@@ -28,7 +28,7 @@ test('a faulty response that only the replay has seen may be a suspect', () => {
   expect(mayExplain(LOSS, step('txn.response.read', 'acc2'), runWith('tso.window'))).toBe(true);
 });
 
-test('another failure of the run is a suspect if it recurred in an operation of the symptom', () => {
+test("another failure of the run is a suspect if it recurs in the symptom's operation", () => {
   const loss = { ...LOSS, transactions: [{ name: 'transfer #7', role: 'was lost', op: 7 }] };
   const run = runWith('truth.outcomes');
   expect(mayExplain(loss, { ...step('truth.outcomes'), ops: [3, 7] }, run)).toBe(true);
