@@ -13,7 +13,8 @@ import {
   acceptableDefects,
   isNamed,
   knownUnclosedInput,
-  signaturesOfSameDefect,
+  seenSignatures,
+  signaturesToExpect,
 } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { hasValueOf } from './panics.ts';
@@ -177,12 +178,8 @@ export class FindingGroups {
       isExpected && !this.isExpected(signature);
     const found = this.findings()
       .filter((finding) => !isCovered(finding))
-      .flatMap((finding) => [
-        finding.signature,
-        ...(finding.alsoSeenAs ?? []),
-        // Whoever has removed one of those lines from the list wants to hear of that signature.
-        ...(finding.isExpected ? [] : signaturesOfSameDefect(finding)),
-      ]);
+      // Whoever has removed one of a defect's lines from the list wants to hear of that signature.
+      .flatMap((finding) => (finding.isExpected ? seenSignatures : signaturesToExpect)(finding));
     return [
       ...this.expected,
       ...new Set(

@@ -85,13 +85,23 @@ export function knownUnclosedInput(
  * The signatures under which the known defect of a finding shows, such as a panic in one statement
  * and a wrong result in another. Those without a frame or a trigger would match other defects too.
  */
-export function signaturesOfSameDefect(finding: ContractFinding): string[] {
+function signaturesOfSameDefect(finding: ContractFinding): string[] {
   const { signatures = [], triggers = [] } = defectOf(finding) ?? {};
   return signatures.flatMap((signature) => {
     if (signature.startsWith('wrong result: '))
       return triggers.map((trigger) => `${signature} with ${trigger}`);
     return /^(?:\w+ panic|hang): /.test(signature) ? [signature] : [];
   });
+}
+
+/** The signatures under which a run has seen a finding. */
+export function seenSignatures({ signature, alsoSeenAs = [] }: ContractFinding): string[] {
+  return [signature, ...alsoSeenAs];
+}
+
+/** The signatures that a later run must expect, whichever symptom the finding's defect shows. */
+export function signaturesToExpect(finding: ContractFinding): string[] {
+  return [...seenSignatures(finding), ...signaturesOfSameDefect(finding)];
 }
 
 function defectOf(finding: ContractFinding): TidbDefect | undefined {

@@ -6,7 +6,7 @@ import {
 } from '../../../checker/checker.ts';
 import { under } from '../../../checker/contract/contract-checker.ts';
 import { type ContractFinding, worstFirst } from '../../../checker/contract/finding.ts';
-import { signaturesOfSameDefect } from '../../../checker/contract/known-defects.ts';
+import { signaturesToExpect } from '../../../checker/contract/known-defects.ts';
 import type { ComparisonFacts } from '../../../reports/wording/base-answer.ts';
 import { checkOf } from '../../../rules/catalogue/index.ts';
 import type { Label } from '../../../rules/label.ts';
@@ -64,7 +64,7 @@ export function entriesOfPassingOnly(findings: readonly ContractFinding[]): stri
   const entriesOf = (isPassing: boolean): string[] =>
     findings
       .filter(({ label }) => (label?.fails === false) === isPassing)
-      .flatMap((one) => [one.signature, ...(one.alsoSeenAs ?? []), ...signaturesOfSameDefect(one)]);
+      .flatMap(signaturesToExpect);
   const needed = entriesOf(false);
   return entriesOf(true).filter((entry) => !needed.includes(entry));
 }
