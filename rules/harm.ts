@@ -27,9 +27,14 @@ const NOUNS: Readonly<Record<Harm, string>> = {
   'broken rule': 'a broken internal rule',
 };
 
-/** `a leak`, `a leak that is accepted`, or `data was lost as expected`. */
-export function describeHarm(harm: Harm, isExpected = false): string {
+/**
+ * `a leak`, `a leak that is accepted`, or `data was lost as expected`.
+ *
+ * @param label the label for which a comparison with a base has let it pass
+ */
+export function describeHarm(harm: Harm, isExpected = false, label?: string): string {
   if (!isExpected) return NOUNS[harm];
+  if (label !== undefined) return `${NOUNS[harm]} that is ${label}`;
   if (!harmsData(harm)) return `${NOUNS[harm]} that is accepted`;
   return `data was ${harm === 'lost data' ? 'lost' : 'corrupted'} as expected`;
 }

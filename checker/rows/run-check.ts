@@ -129,9 +129,9 @@ export function verdictRow(
   figures: string,
 ): Pick<ResultRow, 'verdict' | 'lines'> {
   if (violation?.harm !== undefined) {
-    const { harm, isExpected, seed, rule } = violation;
+    const { harm, isExpected, label, seed, rule } = violation;
     const where = seed === undefined ? '' : ` in seed ${seed}`;
-    const lines = [`${describeHarm(harm, isExpected)}${where} (${rule}); ${figures}`];
+    const lines = [`${describeHarm(harm, isExpected, label)}${where} (${rule}); ${figures}`];
     return isExpected ? { lines } : { verdict: 'invalid', lines };
   }
   if (undecided === 0) return { verdict: 'valid', lines: [success] };

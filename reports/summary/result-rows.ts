@@ -33,8 +33,9 @@ export function violationsByRow(runs: readonly RunWithRows[]): RowViolations {
       )
       .sort(worstFirst);
     if (worst?.harm === undefined) return [];
-    const { rule, harm, seed, isExpected } = worst;
-    return [[check.name, { rule, harm, ...(seed && { seed }), ...(isExpected && { isExpected }) }]];
+    const { rule, harm, seed, isExpected, label } = worst;
+    const standing = { ...(isExpected && { isExpected }), ...(label && { label: label.name }) };
+    return [[check.name, { rule, harm, ...(seed && { seed }), ...standing }]];
   });
   return Object.fromEntries(entries);
 }

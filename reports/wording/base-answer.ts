@@ -1,5 +1,7 @@
 /** The words for a comparison with a base. Runs and soaks share them. */
 import { count, counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { signatureOf } from '../../checker/contract/signature.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Label } from '../../rules/label.ts';
 import type { Violation } from '../../rules/violation.ts';
@@ -80,19 +82,28 @@ export function baseRows(
   const compared = statements
     ? `${count(statements)} of the search's statements compared under falling quotas`
     : 'no statement compared under falling quotas';
+  const labelled = others.filter((one): one is Labelled => one.label !== undefined);
+  const byReport = groupBy(labelled, (violation) => reportOf(violation, soakFolder));
   const lines = [
     `${base.path}; ${incomplete ?? compared}`,
-    ...others.flatMap((violation) => labelLines(violation, soakFolder)),
+    ...[...byReport].flatMap(([path, own]) => [...own.map(labelLine), ...(path ? [path] : [])]),
   ];
   return [{ name: 'base', lines }];
 }
 
-function labelLines(violation: Violation, soakFolder: string): string[] {
-  const { signature, variant, finding, label, seed, runDir } = violation;
-  if (label === undefined) return [];
-  const file = finding ? `findings/${variant}/issue.md` : 'report.html';
-  return [
-    `${signature}${seed ? ` in seed ${seed}` : ''} (${describeLabel(label)})`,
-    ...(runDir ? [`${soakFolder}/${runDir}/${file}`] : []),
-  ];
+type Labelled = Violation & { readonly label: Label };
+
+function labelLine({ signature, finding, label, seed }: Labelled): string {
+  const name = finding ? signatureOf(finding) : signature;
+  return `${name}${seed ? ` in seed ${seed}` : ''} (${describeLabel(label)})`;
+}
+
+/** The findings that pass share the folder of their bug reports. Empty if the run is not saved. */
+function reportOf({ variant, finding, label, runDir }: Labelled, soakFolder: string): string {
+  if (!runDir) return '';
+  const run = `${soakFolder}/${runDir}`;
+  if (finding === undefined) return `report: ${run}/report.html`;
+  return label.fails
+    ? `bug report: ${run}/findings/${variant}/issue.md`
+    : `bug reports: ${run}/findings`;
 }

@@ -49,6 +49,8 @@ export interface Progress {
   update(state: RunState): void;
   /** After each step of the replay of a failure. */
   replaying?(nowUs: number, untilUs: number): void;
+  /** At each step of a comparison with a base. Without it, `say` prints the step. */
+  comparing?(step: string): void;
   /** Prints a separate line. */
   say(text: string): void;
   done(): void;

@@ -113,7 +113,8 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
     request.onVerdict?.(draft.summary);
     await write(() => render(folder, draft));
   };
-  const control = { say: progress.say, stopping: () => isInterrupted(request), save: saveSoFar };
+  const say = progress.comparing ?? progress.say;
+  const control = { say, stopping: () => isInterrupted(request), save: saveSoFar };
   const result = (await compare?.(executed, { options: record.options, ...control })) ?? executed;
   const report = await reportOf(result);
   marker.releaseSpace();

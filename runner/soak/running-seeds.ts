@@ -17,8 +17,8 @@ export function describeSeed(seed: string, part = 0, run?: RunSoFar): RunningSee
   };
 }
 
-function positionOf(part: number, { phase, runTimeUs, hasBase }: RunSoFar): string {
-  if (phase !== 'safety')
-    return hasBase ? 'checking, and comparing with the base' : 'healing and checking';
+function positionOf(part: number, { phase, runTimeUs, comparing }: RunSoFar): string {
+  if (comparing !== undefined) return comparing;
+  if (phase !== 'safety') return 'healing and checking';
   return `${clock(part * runTimeUs)} of ${clock(runTimeUs)} ${Math.floor(part * 100)} %`;
 }

@@ -59,6 +59,18 @@ describe('the progress of a soak', () => {
     ]);
   });
 
+  test('shows the step of a seed that is being compared with a base', () => {
+    const breaches = { spilled: 0, cancelled: 0, panicked: 0, interrupted: 0, completed: 0 };
+    const comparing = 'repeating seed 2 on the base, for at most 4 min';
+    const run = { phase: 'liveness', runTimeUs: 1, breaches, violations: [], comparing } as const;
+    const lines = printed(false, (progress) => {
+      progress.started('2');
+      progress.reached(describeSeed('2', 1, run));
+      vi.advanceTimersByTime(30_000);
+    });
+    expect(lines.join('')).toContain(`  seed 2 · ${comparing} · `);
+  });
+
   test('on a terminal is one line that is updated in place and cleared at the end', () => {
     const lines = printed(true, fewSeeds);
     expect(lines.length).toBeGreaterThan(50);

@@ -39,8 +39,8 @@ export interface TaskProgress {
 export interface RunSoFar extends Pick<RunState, 'phase' | 'breaches' | 'violations'> {
   /** Planned length of the safety phase. */
   readonly runTimeUs: number;
-  /** Whether the run is compared with a base after its checks, which takes minutes. */
-  readonly hasBase?: boolean;
+  /** The latest step of the comparison with a base, which follows the checks and takes minutes. */
+  readonly comparing?: string;
 }
 
 interface Answered {

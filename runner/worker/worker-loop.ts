@@ -12,7 +12,14 @@ import { targetOf } from '../settings/target.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { endWithParent } from './end-with-parent.ts';
-import type { FinishReason, FromWorker, ToWorker, WorkerAnswer, WorkerTask } from './task.ts';
+import type {
+  FinishReason,
+  FromWorker,
+  RunSoFar,
+  ToWorker,
+  WorkerAnswer,
+  WorkerTask,
+} from './task.ts';
 
 /** Time to check and save the run after the parent has died; wall ms. */
 const GRACE_MS = 10_000;
@@ -88,7 +95,7 @@ async function runTask(task: WorkerTask, requests: Requests): Promise<WorkerAnsw
     const { run: options, out, reporting } = task;
     const { keeper, ...ending } = requests;
     const servers = targetOf(options).isSimulated ? {} : { keeper: await keeper() };
-    const progress = progressToParent(options.base !== undefined);
+    const progress = progressToParent();
     const how = { progress, ...ending, isUnattended: true, ...reporting };
     return (await run({ options, out, ...how, ...servers })).summary;
   }
@@ -98,8 +105,9 @@ async function runTask(task: WorkerTask, requests: Requests): Promise<WorkerAnsw
 }
 
 /** A new violation is sent at once. */
-function progressToParent(hasBase = false): Progress {
+function progressToParent(): Progress {
   let sent = { ms: 0, violations: 0 };
+  let run: RunSoFar | undefined;
   return {
     ...SILENT,
     update(state) {
@@ -110,8 +118,12 @@ function progressToParent(hasBase = false): Progress {
       sent = { ms, violations: violations.length };
       const runTimeUs = Math.max(1, safety.untilUs - safety.fromUs);
       const reached = Math.min(1, (nowUs - safety.fromUs) / runTimeUs);
-      const run = { phase, runTimeUs, hasBase, breaches: state.breaches, violations };
+      run = { phase, runTimeUs, breaches: state.breaches, violations };
       process.send?.({ reached, run } satisfies FromWorker);
+    },
+    comparing(step) {
+      if (run === undefined || !process.connected) return;
+      process.send?.({ reached: 1, run: { ...run, comparing: step } } satisfies FromWorker);
     },
   };
 }

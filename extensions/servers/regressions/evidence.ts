@@ -82,5 +82,8 @@ export function labelOfScript(rates: BuildRates, scripts: number): Label {
 }
 
 export function describeRates({ build, base }: BuildRates): string {
-  return `repeats ${build.failed} of ${build.of} on the build, ${base.failed} of ${base.of} on the base`;
+  const onBase = `${base.failed} of ${base.of} on the base`;
+  // A seed is repeated on the base first, which may leave nothing to repeat on the build.
+  if (build.of === 0 && base.of > 0) return `repeats ${onBase}`;
+  return `repeats ${build.failed} of ${build.of} on the build, ${onBase}`;
 }

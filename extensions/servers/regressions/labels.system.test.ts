@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { lengthOfRun } from '../../../reports/wording/target-wording.ts';
 import type { SoakReport } from '../../../runner/soak/soak-report.ts';
+import { rowsOfSoak } from '../../../runner/soak/soak-rows.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
 
@@ -56,9 +57,12 @@ test(
     const { machine, wavetank } = machineWith(DEFECT, DEFECT);
     const flags = ['--target=local', '--base=bin/base', '--seeds=1..1', '--nemesis=none', '--json'];
     const { exitCode, stdout } = await wavetank('soak', ...SEARCH, ...flags);
-    const { base, folder, expectedViolations = [] } = JSON.parse(stdout) as SoakReport;
+    const report: SoakReport = JSON.parse(stdout);
+    const { base, folder, expectedViolations = [] } = report;
     expect(exitCode).toBe(0);
     expect(base?.answer).toMatch(/^no regression against v8.5.5; \d+ findings? (is|are) inherited/);
+    const memory = rowsOfSoak(report).find(({ name }) => name === 'memory');
+    expect(memory?.lines[0]).toMatch(/^a crash or panic that is inherited in seed 1/);
     const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
     expect(label).toMatchObject({ name: 'inherited', fails: false });
     expect(existsSync(join(machine.folder, folder, runDir, 'findings', FINDING))).toBe(true);
