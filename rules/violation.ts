@@ -58,6 +58,8 @@ export interface Violation extends ViolationIdentity {
   readonly isKnownDefect?: true;
   /** What its repetitions on the build and on the base have shown; only with `--base`. */
   readonly label?: Label;
+  /** Of a finding with a label: its signature, as its bug report gives it. */
+  readonly findingSignature?: string;
   /** Present if the replay of the run has traced the first violation to this one. */
   readonly isTraced?: true;
   /** Of damaged data: the signature of another violation by the same transaction. */

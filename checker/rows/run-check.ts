@@ -115,6 +115,8 @@ export interface ResultRow {
   /** The verdict that its first line states. */
   readonly verdict?: VerdictKind;
   readonly lines: readonly string[];
+  /** If present, a page folds the lines after the first under this summary. */
+  readonly foldedAs?: string;
   /** Breakdowns, which the terminal shows only with `--verbose`. */
   readonly details?: readonly string[];
 }

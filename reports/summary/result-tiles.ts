@@ -33,9 +33,9 @@ export interface TiledRows {
 export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = {}): TiledRows {
   const all = counters as TileCounters;
   const tiles = rows.flatMap((row) => tileOf(row, all) ?? []);
-  const remarks = rows.flatMap(({ name, verdict, lines }): ResultRow[] => {
-    if (!tiles.some((tile) => tile.name === name))
-      return [{ name, lines, ...(verdict && { verdict }) }];
+  const remarks = rows.flatMap(({ details: _, ...row }): ResultRow[] => {
+    const { name, lines } = row;
+    if (!tiles.some((tile) => tile.name === name)) return [row];
     // The chart of the verifications shows how they have outgrown their quota.
     const isCharted = name === 'memory' && Boolean(all.memory?.verification?.total);
     return isCharted ? [] : [{ name, lines: lines.slice(1) }];

@@ -10,7 +10,7 @@ function leakIn(operator: string, name: Label['name']): Violation {
   const rate = { failed: 1, of: 1 };
   const fails = name === 'regression';
   return sampleViolation(`quota.no-leak: leak-goroutines-in-${operator.toLowerCase()}`, {
-    finding: { kind: 'leak', symptom: 'goroutines', suspects: [operator] },
+    findingSignature: `leak: goroutines in ${operator}`,
     label: { name, fails, repeatedBy: 'script', build: rate, base: rate, reason: 'its rates' },
     seed: '1',
     runDir: 'runs/1',
@@ -25,6 +25,7 @@ test('a soak lists findings by signature, and those that pass with one folder', 
   ];
   const labels = findings.map(({ label }) => label);
   const [row] = baseRows(comparisonOf(BUILDS, labels, false), findings, 'soak');
+  expect(row?.foldedAs).toBe('3 labelled findings');
   expect(row?.lines.slice(1)).toEqual([
     'leak: goroutines in Sort in seed 1 (regression: its rates)',
     'bug report: soak/runs/1/findings/leak-goroutines-in-sort/issue.md',

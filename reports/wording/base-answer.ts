@@ -1,7 +1,6 @@
 /** The words for a comparison with a base. Runs and soaks share them. */
 import { count, counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { signatureOf } from '../../checker/contract/signature.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Label } from '../../rules/label.ts';
 import type { Violation } from '../../rules/violation.ts';
@@ -88,14 +87,14 @@ export function baseRows(
     `${base.path}; ${incomplete ?? compared}`,
     ...[...byReport].flatMap(([path, own]) => [...own.map(labelLine), ...(path ? [path] : [])]),
   ];
-  return [{ name: 'base', lines }];
+  const foldedAs = labelled.length > 0 && counted(labelled.length, 'labelled finding');
+  return [{ name: 'base', lines, ...(foldedAs && { foldedAs }) }];
 }
 
 type Labelled = Violation & { readonly label: Label };
 
-function labelLine({ signature, finding, label, seed }: Labelled): string {
-  const name = finding ? signatureOf(finding) : signature;
-  return `${name}${seed ? ` in seed ${seed}` : ''} (${describeLabel(label)})`;
+function labelLine({ signature, findingSignature, label, seed }: Labelled): string {
+  return `${findingSignature ?? signature}${seed ? ` in seed ${seed}` : ''} (${describeLabel(label)})`;
 }
 
 /** The findings that pass share the folder of their bug reports. Empty if the run is not saved. */

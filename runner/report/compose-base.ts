@@ -8,13 +8,15 @@ import { entryOf } from '../signatures/entry.ts';
 
 /** The answer of a run with `--base`, and its violations with their labels. */
 export function composeBase(
-  { base }: PhasesResult,
+  { base, contract }: PhasesResult,
   given: readonly Violation[],
 ): Pick<RunSummary, 'base' | 'violations'> {
   if (base === undefined) return {};
   const violations = given.map((violation) => {
     const label = base.labels.get(entryOf(violation));
-    return label ? { ...violation, label } : violation;
+    if (label === undefined) return violation;
+    const finding = contract?.findings.find(({ name }) => name === violation.variant);
+    return { ...violation, label, ...(finding && { findingSignature: finding.signature }) };
   });
   return { base: answerFor(base, violations), ...(violations.length > 0 && { violations }) };
 }

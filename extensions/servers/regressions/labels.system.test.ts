@@ -61,8 +61,11 @@ test(
     const { base, folder, expectedViolations = [] } = report;
     expect(exitCode).toBe(0);
     expect(base?.answer).toMatch(/^no regression against v8.5.5; \d+ findings? (is|are) inherited/);
-    const memory = rowsOfSoak(report).find(({ name }) => name === 'memory');
-    expect(memory?.lines[0]).toMatch(/^a crash or panic that is inherited in seed 1/);
+    const rows = rowsOfSoak(report)
+      .flatMap(({ lines }) => lines)
+      .join('\n');
+    expect(rows).toMatch(/^a crash or panic that is inherited in seed 1/m);
+    expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);
     const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
     expect(label).toMatchObject({ name: 'inherited', fails: false });
     expect(existsSync(join(machine.folder, folder, runDir, 'findings', FINDING))).toBe(true);

@@ -7,8 +7,8 @@ import { type Term, Terms } from './terms.tsx';
 
 /** The rows of a result, with their details. The verdict that opens a row has its colour. */
 export function ResultRows({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
-  const terms = rows.map(({ name, verdict, lines, details = [] }): Term => {
-    const shown = lines.map((line, at) => (
+  const terms = rows.map(({ name, verdict, lines, foldedAs, details = [] }): Term => {
+    const [first, ...further] = lines.map((line, at) => (
       <div>
         {at === 0 && verdict ? (
           <b class={verdict}>{signed(verdict, line)}</b>
@@ -17,7 +17,18 @@ export function ResultRows({ rows }: { readonly rows: readonly ResultRow[] }): J
         )}{' '}
       </div>
     ));
-    return [name, [...shown, details.length > 0 && <div class="soft">{details.join('; ')}</div>]];
+    const rest = foldedAs ? (
+      <details>
+        <summary>{foldedAs}</summary>
+        {further}
+      </details>
+    ) : (
+      further
+    );
+    return [
+      name,
+      [first, rest, details.length > 0 && <div class="soft">{details.join('; ')}</div>],
+    ];
   });
   return <Terms class="facts result-rows" terms={terms} />;
 }
