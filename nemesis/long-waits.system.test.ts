@@ -4,6 +4,7 @@ import { drain } from '../runner/run/drain.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { runInMemory } from '../testing/runs/run-in-memory.ts';
+import type { PlannedFault } from './faults/fault.ts';
 import { TIMERS_US } from './long-waits.ts';
 
 function faultsOf(runTimeUs: number) {
@@ -36,6 +37,21 @@ test('a healthy cluster is valid when a backoff budget runs out and a lock expir
     for (const path of Object.keys(result.counters?.rarePaths ?? {})) missing.delete(path);
   }
   expect([...missing]).toEqual([]);
+});
+
+test('a run waits for a TSO that is hours ahead although it has issued no timestamp', async () => {
+  const runTimeUs = 780 * SECOND_US;
+  const load = { accounts: 4, concurrency: 1, transfersPerSecond: 0.1, quotaProbe: 'off' } as const;
+  const during = { atUs: 10 * SECOND_US, untilUs: runTimeUs, nemesis: 'test' };
+  // Each election skips a window of timestamps, and the restart ends only after the last one.
+  const faults: PlannedFault[] = [
+    { ...during, fault: 'point', target: 'pd.resign', parameters: { percent: 100 } },
+    { ...during, untilUs: 11 * SECOND_US, fault: 'restart', target: 'pd-leader', parameters: {} },
+  ];
+  const settings = { ...load, runTimeUs, pd: 1 };
+  const { result, verdict } = await runInMemory(settings, drain, { faults }, undefined, 'bank');
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+  expect(result.simulatedUs).toBeGreaterThan(2.5 * 3600 * SECOND_US);
 });
 
 test.each(['copr.slow-scan', 'txn.short-ttl'])('%s with a long delay is valid', async (target) => {

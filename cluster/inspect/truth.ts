@@ -1,7 +1,7 @@
 import type { Invariants } from '../checks/events/invariants.ts';
 import type { TransactionOutcome } from '../checks/events/transaction-rules.ts';
 import type { Key } from '../shared/key.ts';
-import { virtualUs } from '../shared/timestamp.ts';
+import { composeTs, virtualUs } from '../shared/timestamp.ts';
 import type { TidbShared } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
 import { CommitOrder, type Misorder } from './commit-order.ts';
@@ -26,7 +26,7 @@ export interface Truth {
   undecided(): ReadonlySet<number>;
   /** A TiDB node whose workers are still running although no statement is, if there is one. */
   stranded(): { readonly node: string; readonly workers: number } | undefined;
-  /** The newest timestamp's physical time, as virtual µs. */
+  /** The physical time that the TSO has reached, as virtual µs. */
   timestampUs(): number;
   /** When the last backoff of a prewrite for a live transaction's lock ends. */
   prewriteBlockedUntilUs(): number;
@@ -73,7 +73,9 @@ export class ClusterTruth implements Truth {
   }
 
   timestampUs(): number {
-    return virtualUs(this.invariants.newestTs);
+    const { newestTs, responses } = this.invariants.pd;
+    // Leaders that issue no timestamp still advance the saved window.
+    return virtualUs(Math.max(newestTs, composeTs(responses.windowStartMs, 0)));
   }
 
   prewriteBlockedUntilUs(): number {

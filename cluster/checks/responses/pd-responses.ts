@@ -139,6 +139,11 @@ export class PdResponses implements PdResponseObserver {
     else if (idRanges.push({ first, end }) > ID_RANGES_KEPT) idRanges.shift();
   }
 
+  /** The physical time at which the saved window begins, ms. */
+  get windowStartMs(): number {
+    return this.savedMs - WINDOW_MS;
+  }
+
   /** The next leader starts at the end of the window, and a jump ahead makes live locks expire. */
   savingWindow(endMs: number, clockMs: number): void {
     const { rules, activeName } = this.context;
