@@ -6,6 +6,7 @@ import { runPhases } from '../runner/phases/run-phases.ts';
 import { drain } from '../runner/run/drain.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
+import type { PlannedFault } from './faults/fault.ts';
 
 const SETTINGS = { nemeses: ['rolling_restart'], tidb: 2, tikv: 3, pd: 3, transfersPerSecond: 2 };
 
@@ -31,4 +32,21 @@ test('a run that ends midway completes the current restart, and omits the others
   const faults = await restartFor(10 * SECOND_US, 1);
   expect(faults[1]).toMatchObject({ hit: 'tikv-0', tookEffect: true, healed: true });
   expect(faults.at(-1)).toMatchObject({ tookEffect: false, crowdedOut: true });
+});
+
+test('a PD member that resumes with an expired lease is not taken for the leader', async () => {
+  const runTimeUs = 60 * SECOND_US;
+  const common = { nemesis: 'test', parameters: {} };
+  // The pause begins after the member has saved its window, and before it learns of that.
+  const duringElection = { after: { event: 'pd-leader', nth: 1 }, atUs: 279 } as const;
+  const faults: PlannedFault[] = [
+    { ...common, fault: 'restart', target: 'pd-leader', atUs: SECOND_US, untilUs: 2 * SECOND_US },
+    { ...common, ...duringElection, fault: 'pause', target: 'there', untilUs: 40 * SECOND_US },
+  ];
+  const options = resolveOptions('bank', { ...SETTINGS, runTimeUs }, () => '1');
+  const input = assemble({ ...options, plan: { faults } }, UNWATCHED, drain);
+  const result = await runPhases(input);
+  expect(result.faults.map(({ tookEffect }) => tookEffect)).toEqual([true, true]);
+  expect(input.cluster.pdLeader()).toBeDefined();
+  expect(compose(result.checks)).toMatchObject({ verdict: 'valid', cause: '' });
 });
