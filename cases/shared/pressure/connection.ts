@@ -59,6 +59,8 @@ export interface ObservedConnection {
   ): Promise<() => Promise<StatementFigures>>;
   /** Only in the simulation: whether the measured statement works, or waits because of a fault. */
   isOnlySlow?(): boolean;
+  /** Only in the simulation: the CPU time that the operators of its statements have used. */
+  cpuUs?(): number;
   /** The stacks of the running statement if none of its goroutines can run; absent: not visible. */
   blockedStacks?(wasKilled: boolean): Promise<readonly string[] | undefined>;
   /** The stack of the operator that a hung statement keeps running in, if there is one. */
@@ -81,6 +83,8 @@ export interface CaseSession extends Session {
 
 export interface SupervisedSession extends Session {
   readonly observed: ObservedConnection;
+  /** A client closes its session when it gives up, which says nothing about the server. */
+  readonly wasClosedByClient?: boolean;
 }
 
 /**

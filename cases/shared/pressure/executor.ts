@@ -58,6 +58,8 @@ type Ending = Pick<
 >;
 type Response<Result> = Ending & Pick<PressureOutcome<Result>, 'result' | 'thrown'>;
 
+const ABANDONED: Ending = { ending: 'interrupted', error: 'its client closed the connection' };
+
 /** Rejects only if the server fails before the statement is sent. */
 export async function executeUnderPressure<Result>(
   session: SupervisedSession,
@@ -125,7 +127,11 @@ async function supervised<Result>(
   const fromUs = connection.nowUs();
   const response = statement.send().then(
     (result): Response<Result> => ({ ending: 'completed', result }),
-    (thrown: unknown): Response<Result> => ({ ...endingOf(thrown, statement), thrown }),
+    (thrown: unknown): Response<Result> => {
+      const isAbandoned =
+        thrown instanceof ConnectionLost && session.wasClosedByClient && event !== 'disconnect';
+      return { ...(isAbandoned ? ABANDONED : endingOf(thrown, statement)), thrown };
+    },
   );
   const isDue = interrupts && !(await supervisor.endsWithin(response, eventAt * 1000));
   const hasLeft = isDue && event === 'disconnect';
@@ -192,7 +198,8 @@ async function sessionState(
     const isOpen = await session.observed.ping();
     return { session: keepsTransaction && isOpen === false ? 'transaction ended' : 'usable' };
   } catch (error) {
-    if (error instanceof ConnectionLost) return { session: 'closed' };
+    if (error instanceof ConnectionLost)
+      return session.wasClosedByClient ? {} : { session: 'closed' };
     ignoreFailure(error);
     if (mayBeKilled) return sessionState(session, statement, keepsTransaction, false);
     return { session: 'unusable', nextFailure: { sql, error: failureText(error) } };

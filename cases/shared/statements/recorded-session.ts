@@ -79,6 +79,7 @@ export class RecordedSession extends WrappedSession implements CaseSession {
   exposedSinceUs: number;
   /** Errors after the first on a closed connection are no news. */
   isClosed = false;
+  wasClosedByClient = false;
   private open: SentTransaction | undefined = undefined;
 
   constructor(
@@ -141,6 +142,7 @@ export class RecordedSession extends WrappedSession implements CaseSession {
 
   override close(): void {
     for (const listener of this.listeners) listener.closed?.();
+    this.wasClosedByClient ||= !this.isClosed;
     this.isClosed = true;
     super.close();
   }
