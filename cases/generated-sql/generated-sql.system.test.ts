@@ -40,6 +40,38 @@ async function run(settings: Settings, tamper?: (send: Execute, close: () => voi
   return { verdict, check, phases: result.phases };
 }
 
+test('a join that computes for longer than the liveness bound is no lack of progress', async () => {
+  const settings: Settings = {
+    seed: '179912422504013',
+    runTimeUs: 150_000_000,
+    nemeses: ['kill_tikv_1node_5min'],
+    preset: 'hot',
+    tidb: 1,
+    profile: 'v5.5.0-nightly',
+    knownPanic: 'expect',
+    scaleDenominator: 128,
+    executorConcurrency: 2,
+    concurrency: 1,
+    txnMode: 'optimistic',
+    maxTxnLength: 2,
+    quotaProbe: 'on',
+    rateLimitAction: 'on',
+    transfersPerSecond: 0.33,
+    thinkUs: 20_000,
+  };
+  const { verdict, ops } = await runInMemory(
+    settings,
+    drain,
+    undefined,
+    undefined,
+    'generated-sql',
+  );
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+  const queries = ops.filter(({ f }) => f === 'query');
+  const longestUs = Math.max(...queries.map((op) => op.completedAtUs - op.invokedAtUs));
+  expect(longestUs).toBeGreaterThan(200_000_000);
+});
+
 test('the workload goes on after an expected mismatch', async () => {
   const { verdict, check, phases } = await run({
     seed: '1',

@@ -60,12 +60,21 @@ export class SqlClient extends PacedClient {
   private tables: string[] = [];
   /** The session whose variables are set. */
   private prepared: Session | undefined = undefined;
+  private workSoFar: () => number = () => 0;
 
   constructor(
     client: Client,
     private readonly options: SqlClientOptions,
   ) {
     super(`client-${options.number}`, client, options.schedule);
+  }
+
+  /**
+   * The model bounds the work of the written join order. TiDB may begin with the Cartesian product
+   * of the largest tables instead, which takes minutes at a small `--scale`.
+   */
+  get workUs(): number {
+    return this.workSoFar();
   }
 
   /** Makes the next operation a read of all tables. */
@@ -97,6 +106,9 @@ export class SqlClient extends PacedClient {
   private async perform(untilUs: number, choose: (round: Round) => SqlOperation): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
+    const cpuUs = (): number => session.observed?.cpuUs?.() ?? 0;
+    const earlierUs = cpuUs();
+    this.workSoFar = () => Math.max(0, cpuUs() - earlierUs);
     const round = this.currentRound();
     const operation = choose(round);
     const transcript = new Transcript(session, round.prefix);

@@ -1,3 +1,4 @@
+import { MAX_WORK_US } from '../shared/session.ts';
 import { AllocationProbe, type ForcedEvent, type TidbShared } from '../tidb/index.ts';
 
 const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
@@ -15,16 +16,22 @@ export class MemoryControl {
 
   /** Probes the next statement of a connection. If that is gone, the probe sees nothing. */
   probe(connection: number, forced: ForcedEvent | undefined): AllocationProbe {
-    const probe = new AllocationProbe(forced, this.unqueuedUs);
-    for (const { sessions } of this.nodes) {
-      const session = sessions.get(connection);
-      if (session === undefined) continue;
-      const { quota: quotaBytes, oomAction } = session.memory.settings;
-      const throttles = session.variables.text('tidb_enable_rate_limit_action') === 'ON';
-      probe.settings = { quotaBytes, cancels: oomAction === 'cancel', throttles };
-      session.memory.nextProbe = probe;
-    }
+    const session = this.sessionOf(connection);
+    if (session === undefined) return new AllocationProbe(forced, this.unqueuedUs);
+    // A join can compare rows for minutes without an allocation, and is not idle meanwhile.
+    const earlierUs = session.cpuUs;
+    const workUs = (): number => Math.min(session.cpuUs - earlierUs, MAX_WORK_US);
+    const probe = new AllocationProbe(forced, () => this.unqueuedUs() - workUs());
+    const { quota: quotaBytes, oomAction } = session.memory.settings;
+    const throttles = session.variables.text('tidb_enable_rate_limit_action') === 'ON';
+    probe.settings = { quotaBytes, cancels: oomAction === 'cancel', throttles };
+    session.memory.nextProbe = probe;
     return probe;
+  }
+
+  /** The CPU time that the operators of a connection have used; 0 if it is gone. */
+  cpuUsOf(connection: number): number {
+    return this.sessionOf(connection)?.cpuUs ?? 0;
   }
 
   /** Sets a global variable, and returns the function that restores it. */
@@ -56,6 +63,10 @@ export class MemoryControl {
       for (const { memory, parts } of nodes) memory.setUntracked(parts.costs.idleHeapBytes);
       restore();
     };
+  }
+
+  private sessionOf(connection: number) {
+    return this.nodes.map(({ sessions }) => sessions.get(connection)).find(Boolean);
   }
 
   private get nodes() {

@@ -1,4 +1,8 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Datum, Parameter } from './datum.ts';
+
+/** A simulated statement that needs more CPU time than this is assumed to loop forever. */
+export const MAX_WORK_US: number = 3600 * SECOND_US;
 
 /** The MySQL type of a result's column. */
 export interface ColumnType {

@@ -114,6 +114,10 @@ export class SimulatedConnection implements ObservedConnection {
     return isWorking || this.excuseFor('long wait', this.nowUs() - MAX_IDLE_US) !== undefined;
   }
 
+  cpuUs(): number {
+    return this.cluster.memoryControl.cpuUsOf(this.session.id);
+  }
+
   async report(execution: Promise<ExecutionRecord>): Promise<void> {
     const timed = await this.reports.timed(execution);
     this.reports.records.push(timed);

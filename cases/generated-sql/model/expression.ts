@@ -2,7 +2,7 @@
 import { type ModelDatabase, Undecidable } from './tables.ts';
 import { type Kind, literalOf, type ModelRow, type ModelValue } from './values.ts';
 
-/** Rows that the model may visit for one statement. This also bounds the server's work. */
+/** Rows that the model may visit for one statement. This usually bounds the server's work too. */
 const ROW_BUDGET = 15_000;
 
 /** The evaluation of one statement. */

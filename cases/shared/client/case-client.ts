@@ -1,7 +1,7 @@
 import { quotaEnding } from '../../../checker/errors/errors.ts';
 import { LEDGER_F, type ProgressValue } from '../../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
-import type { Session } from '../../../cluster/shared/session.ts';
+import { MAX_WORK_US, type Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import { failureText, rollBack } from '../responses.ts';
 import type { Client, Ended } from './client.ts';
@@ -99,6 +99,8 @@ type ProgressClient = Pick<
 > & {
   /** Whether the database responds, but the case keeps rejecting its own operations. */
   readonly isRejected?: boolean;
+  /** The CPU time that the server has used for the operation in flight, which is no delay. */
+  readonly workUs?: number;
 };
 
 /**
@@ -109,7 +111,8 @@ type ProgressClient = Pick<
 export async function proveProgress(caseClient: ProgressClient, boundUs: number): Promise<boolean> {
   const { ctx } = caseClient.client;
   const invokedAtUs = ctx.nowUs();
-  const deadlineUs = (): number => ctx.liveness.deadlineUs(invokedAtUs, boundUs);
+  const deadlineUs = (): number =>
+    ctx.liveness.deadlineUs(invokedAtUs, boundUs) + Math.min(caseClient.workUs ?? 0, MAX_WORK_US);
   let attempts = 0;
   let succeeded = false;
   let isRejected = false;

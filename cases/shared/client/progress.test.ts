@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import { proveProgress } from './case-client.ts';
 import { Client } from './client.ts';
@@ -21,6 +22,30 @@ async function failing(interrupted: boolean): Promise<string[]> {
   await database.during(proveProgress(stuck, 1_000_000));
   return database.ops.map(({ f, outcome }) => `${f} ${outcome}`);
 }
+
+test.each([
+  ['ends', 600 * SECOND_US, 'ok'],
+  ['loops forever', Number.POSITIVE_INFINITY, 'fail'],
+])('the bound excludes the CPU time of an operation that %s', async (_, needsUs, outcome) => {
+  const database = new ScriptedDatabase(() => []);
+  const { context } = database;
+  const computing = {
+    name: 'client-0',
+    client: new Client(context, { process: 0, processes: 1, node: 0, spread: true }),
+    settled: async () => {},
+    abandon: () => {},
+    lastError: () => 'no response',
+    get workUs() {
+      return context.nowUs();
+    },
+    attempt: () =>
+      Number.isFinite(needsUs)
+        ? context.sleepUs(needsUs).then(() => true)
+        : new Promise<boolean>(() => {}),
+  };
+  await database.during(proveProgress(computing, 120 * SECOND_US));
+  expect(database.ops.map((op) => op.outcome)).toEqual([outcome]);
+});
 
 test('a client that misses its deadline records a failure, unless interrupted', async () => {
   expect(await failing(false)).toEqual(['progress fail']);

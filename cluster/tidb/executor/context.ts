@@ -56,6 +56,8 @@ export interface SessionView {
   readonly locksReads?: boolean;
   /** Holds the error by which KILL ends the running statement. */
   readonly interruption: Interruption;
+  /** The CPU time that the operators of all its statements have used. */
+  cpuUs: number;
 }
 
 /** Number of warnings that SHOW WARNINGS keeps. */
@@ -244,5 +246,6 @@ export function* spendCpu(ctx: StatementContext, rows: number): Wait<void> {
   const us = Math.round(ctx.pendingUs);
   if (us < MIN_CPU_SLICE_US) return;
   ctx.pendingUs = 0;
+  ctx.session.cpuUs += us;
   yield* ctx.cpu.run(us);
 }

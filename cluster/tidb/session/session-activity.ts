@@ -22,4 +22,6 @@ export interface SessionActivity {
   kill(target: 'connection' | 'query'): void;
   /** EXPLAIN FOR CONNECTION: the plan of its running or last statement; no rows without one. */
   explainLast(format: string): QueryResult;
+  /** See `SessionView`. */
+  cpuUs: number;
 }

@@ -77,6 +77,7 @@ export class SqlSession implements StatementSession {
   lastInsertId: number | bigint = 0;
   rowCount = 0;
   foundRows = 0;
+  cpuUs = 0;
   readonly diagnostics = new Diagnostics();
   readonly interruption: Interruption = { error: undefined };
   running: string | undefined = undefined;

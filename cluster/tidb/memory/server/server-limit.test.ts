@@ -23,6 +23,7 @@ class FakeSession implements SessionActivity {
   readonly database = 'test';
   running: string | undefined;
   sinceUs = 0;
+  cpuUs = 0;
   readonly autocommits = true;
   readonly inTransaction = false;
   readonly txn = { current: undefined, texts: [] };
