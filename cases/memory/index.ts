@@ -18,7 +18,8 @@
  * Most executions get their quota from the session variable. The other ways to set a quota are used
  * as follows:
  *
- * - The global variable and the hint MEMORY_QUOTA are used for reads and writes, in whole MiB.
+ * - The global variable and the hint MEMORY_QUOTA are used for reads and writes, in whole MiB. A
+ *   set operation gets that hint only if the server also applies SET_VAR.
  * - The hint SET_VAR is used for reads and writes that are sent as text, except REPLACE, if the
  *   server applies that hint.
  * - A SQL binding with SET_VAR is used for SELECT, UPDATE and DELETE that are sent as text, except

@@ -11,19 +11,21 @@ const SOURCES: readonly QuotaSource[] = ['MEMORY_QUOTA', 'SET_VAR', 'global vari
 function pressures(
   scenario: Partial<Scenario>,
   next = (steps: PressureSteps): Pressure => steps.next(undefined),
+  sources = SOURCES,
 ): Pressure[] {
   const reference = { scenario, needBytes: NEED_BYTES, observed: { tookUs: 1000 } };
   const steps = new PressureSteps(
     new Choices(new Rng('1', 'pressure')),
     reference as ReferenceExecution,
     false,
-    SOURCES,
+    sources,
   );
   return Array.from({ length: 300 }, () => next(steps));
 }
 
-function sourcesOf(scenario: Partial<Scenario>): Set<QuotaSource> {
-  return new Set(pressures(scenario).flatMap(({ quotaSource }) => quotaSource ?? []));
+function sourcesOf(scenario: Partial<Scenario>, offered = SOURCES): Set<QuotaSource> {
+  const all = pressures(scenario, undefined, offered);
+  return new Set(all.flatMap(({ quotaSource }) => quotaSource ?? []));
 }
 
 test('reads and writes get their quota from every source', () => {
@@ -35,6 +37,13 @@ test('a source is left out where TiDB may not apply it', () => {
   expect(sourcesOf({ sql: 'SELECT 1', protocol: 'prepared' })).not.toContain('SET_VAR');
   expect(sourcesOf({ sql: 'REPLACE INTO t SELECT 1' })).not.toContain('SET_VAR');
   expect(sourcesOf({ sql: 'SHOW COLLATION' })).toEqual(new Set());
+});
+
+test('a set operation gets its quota from a hint only on a server that applies SET_VAR', () => {
+  const union = { sql: 'SELECT 1 UNION SELECT 2' };
+  expect(sourcesOf(union)).toEqual(new Set(SOURCES));
+  expect(sourcesOf(union, ['MEMORY_QUOTA'])).toEqual(new Set());
+  expect(sourcesOf({ sql: 'SELECT 1' }, ['MEMORY_QUOTA'])).toEqual(new Set(['MEMORY_QUOTA']));
 });
 
 test('only a read is executed again in its session', () => {

@@ -23,6 +23,8 @@ const FIRST_DOUBLINGS = 10;
 /** A smaller quota is too far from a whole MiB, which most sources need. */
 const LEAST_COARSE_BYTES = 2 ** 19;
 
+const SET_OPERATOR = / (?:UNION|EXCEPT|INTERSECT) /;
+
 /** Memory counts only if it outlives two garbage collections. */
 const PROFILE_STALL_MS = 1500;
 
@@ -118,6 +120,9 @@ export class PressureSteps {
   private canSet(source: QuotaSource, { quotaBytes }: Pressure): boolean {
     const { sql, protocol } = this.reference.scenario;
     if (!takesHint(sql)) return false;
+    // Releases that ignore SET_VAR may also ignore MEMORY_QUOTA in a set operation, as v6.5.0 does.
+    const mayIgnoreHint = SET_OPERATOR.test(sql) && !this.sources.includes('SET_VAR');
+    if (source === 'MEMORY_QUOTA' && mayIgnoreHint) return false;
     // Older plan caches drop SET_VAR, and REPLACE does not take it from its SELECT.
     if (source === 'SET_VAR') return protocol === undefined && !sql.startsWith('REPLACE');
     // Not every form of INSERT can have a binding, and the planner of point gets looks for none.

@@ -106,6 +106,8 @@ const SQL = {
   chosenDigitsAgree: [false, false, true],
   /** The hint SET_VAR applies to any session variable, with a warning. */
   hintsSetAll: [false, false, true],
+  /** SET_VAR also applies from each SELECT of a set operation, and from that of an INSERT. */
+  hintsOfEverySelect: [false, false, true],
   /** A statement digest collapses lists of lists into one list, and omits a trailing semicolon. */
   digestJoinsLists: [false, false, true],
   /** Variables that v6 removed are gone. */

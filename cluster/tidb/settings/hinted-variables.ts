@@ -40,7 +40,7 @@ const HINTABLE_SINCE: ReadonlySet<string> = namesIn(`
  * hint that cannot be parsed.
  */
 export function setHinted(session: StatementSession, statement: Statement) {
-  const hints = hintsOf(statement);
+  const hints = hintsOf(statement, session.profile);
   if (hints.length === 0) return undefined;
   const hinted = hints.filter((hint) => /^SET_VAR\b/i.test(hint));
   const undo = session.variables.mark();
@@ -97,7 +97,14 @@ function isHintable({ name, effect }: Variable, profile: Profile): boolean {
   return effect === 'constant' || name.startsWith('tidb_opt_') || HINTABLE_SINCE.has(name);
 }
 
-function hintsOf(statement: Statement): readonly string[] {
-  if (statement.kind === 'explain') return hintsOf(statement.statement);
-  return (statement as { readonly hints?: readonly string[] }).hints ?? [];
+/** The hints that apply to the whole statement, as in TiDB's `ExtractTableHintsFromStmtNode`. */
+function hintsOf(statement: Statement, profile: Profile): readonly string[] {
+  if (statement.kind === 'explain') return hintsOf(statement.statement, profile);
+  if (statement.kind === 'set-operation' && profile.sql.hintsOfEverySelect) {
+    return [...hintsOf(statement.left, profile), ...hintsOf(statement.right, profile)];
+  }
+  const own = (statement as { readonly hints?: readonly string[] }).hints ?? [];
+  const source = statement.kind === 'insert' ? statement.source : undefined;
+  if (source?.kind !== 'query' || !profile.sql.hintsOfEverySelect) return own;
+  return [...own, ...hintsOf(source.query, profile)];
 }
