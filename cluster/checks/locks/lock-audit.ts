@@ -94,13 +94,15 @@ function keysOf(
   const { txn, checkpoint, source } = finished;
   const isQuery = source.statement.kind === 'select';
   const locksUniqueKeys = !isQuery && txn.locksUnchanged && limit === undefined;
+  const isBuffered = (key: Key): boolean =>
+    (txn.buffer.get(key) ?? txn.buffer.getUntouched(key)) !== undefined;
   const keys = rows.flatMap(({ key, values }) => {
     const unique = table.indexes
       .filter((index) => index.unique)
       .map((index) => indexKey(table, index, values))
       .filter(isUnique);
     // An earlier write of the transaction may hide the stored row from the statement.
-    if (checkpoint > 0 && [key, ...unique].some((each) => txn.buffer.get(each))) return [];
+    if (checkpoint > 0 && [key, ...unique].some(isBuffered)) return [];
     return locksUniqueKeys ? [key, ...unique] : [key];
   });
   // A lock on a key without a row keeps others from inserting it.
