@@ -457,6 +457,12 @@ describe('the server memory limit', () => {
     );
   });
 
+  it('lets a victim succeed if the kill stopped a scan that it no longer read', () => {
+    const succeeded = { errorCode: undefined, errorText: undefined, grewPicked: true };
+    const unread = victim({ ...succeeded, isCancellationUnread: true });
+    expect(checkLimit({ statements: [unread] })).toBe('valid');
+  });
+
   it('lets a victim end in a deadlock only if it has not allocated since', () => {
     const refused = { errorCode: 1213, errorText: 'Deadlock found when trying to get lock' };
     expect(checkLimit({ statements: [victim(refused)] })).toBe('valid');

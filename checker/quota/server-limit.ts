@@ -120,8 +120,9 @@ function victimOutcomeViolations(
       ? undefined
       : cancelViolation(victim, version);
     if (violation !== undefined) violations.push(violation);
-  } else if (victim.grewPicked && cancelsWithoutPanic(version)) {
-    // Only a victim that allocates no more memory may still succeed.
+  } else if (victim.grewPicked && !victim.isCancellationUnread && cancelsWithoutPanic(version)) {
+    // A victim may still succeed only if it allocates no more memory, or if the kill stopped a
+    // worker whose rows the result did not need.
     violations.push({
       text: 'allocated memory after the server memory limit had killed it, and still succeeded',
       expected: 'error 8176 at its next allocation',
