@@ -245,6 +245,27 @@ describe('the final audit finds what no client of the run has met', () => {
     expect(idle.rules()).toEqual([rule]);
   });
 
+  test('a leader transfer has had its effect even if PD soon moves the leader back', () => {
+    const idle = idleCluster();
+    let undone = 0;
+    for (const { raft } of stores(idle)) {
+      const onResponse = raft.pd.onResponse.bind(raft.pd);
+      raft.pd.onResponse = (response) => {
+        onResponse(response);
+        const leader = raft.peers.get(response.region);
+        if (response.kind !== 'transfer-leader' || leader === undefined) return;
+        raft.process.after(SECOND_US / 40, () => {
+          undone++;
+          for (const store of stores(idle))
+            store.raft.peers.get(response.region)?.transferLeader(leader.id);
+        });
+      };
+    }
+    idle.cluster.finalAudit();
+    expect(undone).toBeGreaterThan(0);
+    expect(idle.rules()).toEqual([]);
+  });
+
   test.each([
     ['txn.commitIgnoresMinCommitTs', 'txn.lock.min-commit-ts'],
     ['txn.overlappedRollbackLost', 'txn.lock.rollback'],

@@ -23,6 +23,13 @@ const SCAN_POLL_US = 1000;
 
 const OPERATIONS = ['transfer-leader', 'merge-region'] as const;
 
+interface LeaderTransfer {
+  /** The leader before the first attempt. */
+  readonly from: Peer | undefined;
+  /** This is remembered, because PD may move the leader back before the next attempt. */
+  isDone: boolean;
+}
+
 /**
  * An operator that times out ends too, so only a probe shows that operators take effect. It has a
  * seeded operator change the region of the first key, which the region of the second key follows.
@@ -30,13 +37,13 @@ const OPERATIONS = ['transfer-leader', 'merge-region'] as const;
 export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): ClusterProbe {
   const rng = new Rng(probing.cluster.world.seed, 'audit/operator');
   const kind = OPERATIONS[rng.nextInt(OPERATIONS.length)] ?? 'transfer-leader';
-  const from = leaderAt(probing.cluster, keys[0]);
+  const transfer = { from: leaderAt(probing.cluster, keys[0]), isDone: false };
   return {
     rule: 'liveness.pd.effect',
     boundUs: RECOVERY_BOUND_US,
     message: say`the operator ${kind} has had no effect on an idle region`,
     facts: { component: 'region', expected: 'the leader executes the steps that PD sends' },
-    attempt: () => operate(probing, kind, keys, from),
+    attempt: () => operate(probing, kind, keys, transfer),
   };
 }
 
@@ -58,24 +65,23 @@ function* afterScan(
   return yield* probe.attempt();
 }
 
-/** @param from the leader before the first attempt */
 function* operate(
   { client, cluster, log }: Probing,
   kind: (typeof OPERATIONS)[number],
   [key, nextKey]: readonly [Key, Key],
-  from: Peer | undefined,
+  transfer: LeaderTransfer,
 ): ProbeAttempt {
   const [leader, next] = [leaderAt(cluster, key), leaderAt(cluster, nextKey)];
   const pd = pdLeaderOf(cluster);
   if (leader === undefined || next === undefined || pd === undefined) return 'no leader';
   const { id: region, peers } = leader.region;
-  const store = peers.find(({ id, role }) => id !== leader.id && role === 'voter')?.store;
+  const voter = peers.find(({ id, role }) => id !== leader.id && role === 'voter');
   let request: AdminRequest;
   if (kind === 'merge-region') {
     if (leader === next) return undefined;
     request = { kind, region, target: next.region.id };
-  } else if (leader !== from || store === undefined) return undefined;
-  else request = { kind, region, store };
+  } else if (transfer.isDone || leader !== transfer.from || voter === undefined) return undefined;
+  else request = { kind, region, store: voter.store };
   const refusal = pd.placement.addOperator(request);
   if (refusal === undefined) log.examined['liveness.pd.effect']++;
   // PD refuses while it believes that a peer is down, which a hibernating leader may have reported.
@@ -84,6 +90,7 @@ function* operate(
     peer.store.pd.reportRegion(peer);
   }
   yield* sleep(client.process, OPERATOR_US);
+  transfer.isDone ||= refusal === undefined && leaderAt(cluster, key)?.id === voter?.id;
   if (refusal === undefined) return 'it was started';
   return [refusal, ...new Set([key, nextKey].flatMap((one) => emptyPeersAt(cluster, one)))].join(
     '; ',
