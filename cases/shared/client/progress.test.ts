@@ -4,16 +4,22 @@ import { ScriptedDatabase } from '../../../testing/runs/scripted-database.ts';
 import { proveProgress } from './case-client.ts';
 import { Client } from './client.ts';
 
-/** The operations recorded for a client that never succeeds. */
-async function failing(interrupted: boolean): Promise<string[]> {
-  const database = new ScriptedDatabase(() => []);
-  const { context } = database;
-  const stuck = {
+/** What `proveProgress` needs of a client, apart from its attempts. */
+function idleClient({ context }: ScriptedDatabase) {
+  return {
     name: 'client-4',
     client: new Client(context, { process: 4, processes: 5, node: 0, spread: true }),
     settled: async () => {},
     abandon: () => {},
     lastError: () => 'no connection',
+  };
+}
+
+/** The operations recorded for a client that never succeeds. */
+async function failing(interrupted: boolean): Promise<string[]> {
+  const database = new ScriptedDatabase(() => []);
+  const stuck = {
+    ...idleClient(database),
     async attempt() {
       database.stopping = interrupted;
       return false;
@@ -30,11 +36,7 @@ test.each([
   const database = new ScriptedDatabase(() => []);
   const { context } = database;
   const computing = {
-    name: 'client-0',
-    client: new Client(context, { process: 0, processes: 1, node: 0, spread: true }),
-    settled: async () => {},
-    abandon: () => {},
-    lastError: () => 'no response',
+    ...idleClient(database),
     get workUs() {
       return context.nowUs();
     },
