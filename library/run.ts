@@ -11,7 +11,7 @@ import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
 import { run as runAndKeep } from '../runner/run/run.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
-import { addToIndex } from '../runner/soak/write-index.ts';
+import { addToIndex } from '../runner/soak/results-folder/write-index.ts';
 import { readRequest } from './read-request.ts';
 import type { RunFlags } from './run-flags.ts';
 

@@ -4,7 +4,7 @@ import { expect, inject, test } from 'vitest';
 import { packageRoot } from '../../package-root.ts';
 import { causesOf } from '../../reports/store-index/causes.ts';
 import { nightGrid } from '../../reports/store-index/night-grid.ts';
-import { readStore } from '../../runner/soak/read-store.ts';
+import { readStore } from '../../runner/soak/results-folder/read-store.ts';
 import { ActRepository, type WorkflowRun } from '../../testing/actions/act.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import { WORKFLOW } from '../../testing/commands/workflow-steps.ts';

@@ -30,7 +30,7 @@ const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
 const OF_CAUSES = '`checker/causes/causes.test.ts`';
 const OF_RECOVERY = '`checker/recovery/recovery.test.ts`';
 const OF_HEALING = '`checker/healing/judge.system.test.ts`';
-const OF_SOAK = '`runner/soak/defects.system.test.ts`';
+const OF_SOAK = '`runner/soak/execution/defects.system.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
 /** Defects without a recipe, and the tests that detect each. A soak finds some of them. */

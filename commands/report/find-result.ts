@@ -8,12 +8,12 @@ import { oneLine } from '../../reports/terminal/terminal.ts';
 import { readSweep, sweepsIn } from '../../runner/report/saved-sweep.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
-import { findRun } from '../../runner/soak/find-run.ts';
-import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import { findRun } from '../../runner/soak/results-folder/find-run.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../runner/store/run-status.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
-import { type WorstSoak, worstOfNight } from './last-night.ts';
+import { type WorstSoak, worstOfNight } from './nights/last-night.ts';
 
 /** A saved result that has a page. That of a store is its index. */
 export type SavedResult =

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lockFolder } from '../../runner/soak/folder-lock.ts';
-import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { lockFolder } from '../../runner/soak/folder/folder-lock.ts';
+import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
 

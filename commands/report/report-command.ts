@@ -9,7 +9,7 @@ import { Interrupt } from '../shared/interrupt.ts';
 import { print, printResult } from '../shared/output.ts';
 import { compareSaved } from './compare-results.ts';
 import { findResult } from './find-result.ts';
-import { doNightTasks } from './night-tasks.ts';
+import { doNightTasks } from './nights/night-tasks.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import type { ReportFlags } from './report-options.ts';
 import { writePage } from './write-page.ts';

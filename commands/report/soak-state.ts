@@ -1,18 +1,22 @@
 import { join } from 'node:path';
 import { harmsOf } from '../../reports/failures/rank.ts';
-import { lockState } from '../../runner/soak/folder-lock.ts';
+import { lockState } from '../../runner/soak/folder/folder-lock.ts';
 import {
   elapsedSeconds,
   peekResultsLog,
   type SeedResult,
   sortBySeed,
-} from '../../runner/soak/results-log.ts';
-import { violationsOfSeeds } from '../../runner/soak/soak-failures.ts';
-import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { historyBefore, readSummary } from '../../runner/soak/soak-history.ts';
-import { composeSoakReport, inFolder, type SoakReport } from '../../runner/soak/soak-report.ts';
-import { SEED_RANGE, seedsOf } from '../../runner/soak/soak-seeds.ts';
-import { INDEX } from '../../runner/soak/write-index.ts';
+} from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES, type SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import { SEED_RANGE, seedsOf } from '../../runner/soak/folder/soak-seeds.ts';
+import { INDEX } from '../../runner/soak/results-folder/write-index.ts';
+import { violationsOfSeeds } from '../../runner/soak/summary/soak-failures.ts';
+import { historyBefore, readSummary } from '../../runner/soak/summary/soak-history.ts';
+import {
+  composeSoakReport,
+  inFolder,
+  type SoakReport,
+} from '../../runner/soak/summary/soak-report.ts';
 
 /** `killed`: its process is gone, and has not summarised all of its results. */
 export type SoakState = 'running' | 'killed' | 'ended';

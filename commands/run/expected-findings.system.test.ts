@@ -7,7 +7,7 @@ import { renderHtml } from '../../reports/html/html.ts';
 import { renderText } from '../../reports/text/text.ts';
 import { WAVETANK_DEFECT } from '../../reports/wording/expected.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
-import { adviceOf } from '../../runner/soak/expected-findings.ts';
+import { adviceOf } from '../../runner/soak/summary/expected-findings.ts';
 import { adviceIn } from '../../testing/advice/accepted-entries.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';

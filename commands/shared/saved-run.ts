@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
-import { findRun, LAST } from '../../runner/soak/find-run.ts';
+import { findRun, LAST } from '../../runner/soak/results-folder/find-run.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 
 /** The run that an argument names. A path needs no configuration file, which might be broken. */

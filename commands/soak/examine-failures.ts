@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { withLateTraces } from '../../runner/soak/late-traces.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { withLateTraces } from '../../runner/soak/folder/late-traces.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { type EndedSoak, saveSoakReport } from './report-soak.ts';
 import type { ShrinkFailures } from './shrink-failures.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SoakSoFar } from '../../runner/soak/soak.ts';
-import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
-import { historyBefore, type SoakHistory } from '../../runner/soak/soak-history.ts';
-import { composeSoakReport } from '../../runner/soak/soak-report.ts';
-import { INDEX } from '../../runner/soak/write-index.ts';
+import type { SoakSoFar } from '../../runner/soak/execution/soak.ts';
+import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
+import { INDEX } from '../../runner/soak/results-folder/write-index.ts';
+import { historyBefore, type SoakHistory } from '../../runner/soak/summary/soak-history.ts';
+import { composeSoakReport } from '../../runner/soak/summary/soak-report.ts';
 import type { EndedSoak } from './report-soak.ts';
 import { renderSoakPage } from './soak-page.ts';
 

@@ -1,18 +1,18 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
-import { differenceOf, sourceRenames } from '../../runner/soak/plan-files.ts';
-import { relocateRun, renamePaths } from '../../runner/soak/relocate-run.ts';
+import type { SoakEnd, SoakEnding } from '../../runner/soak/execution/soak.ts';
+import { differenceOf, sourceRenames } from '../../runner/soak/folder/plan-files.ts';
+import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
 import {
   appendResults,
   elapsedSeconds,
   readResultsLog,
   sortBySeed,
   worstPerSeed,
-} from '../../runner/soak/results-log.ts';
-import type { SoakEnd, SoakEnding } from '../../runner/soak/soak.ts';
-import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { formatShard } from '../../runner/soak/soak-seeds.ts';
+} from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import { formatShard } from '../../runner/soak/folder/soak-seeds.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /** The combined result of several shards. */

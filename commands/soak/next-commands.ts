@@ -4,9 +4,9 @@ import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
-import { canReplay } from '../../runner/soak/failure-links.ts';
-import { findRun } from '../../runner/soak/find-run.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { findRun } from '../../runner/soak/results-folder/find-run.ts';
+import { canReplay } from '../../runner/soak/summary/failure-links.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 
 /**
  * Repeats the seed with the worst harm, and resumes an incomplete soak.

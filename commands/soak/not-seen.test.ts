@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inFolder } from '../../runner/soak/soak-report.ts';
+import { inFolder } from '../../runner/soak/summary/soak-report.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 import {

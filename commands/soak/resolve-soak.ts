@@ -34,17 +34,18 @@ import {
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import { withSearchFirst } from '../../runner/soak/generate/rotation.ts';
-import { generatesLoad } from '../../runner/soak/generate-run.ts';
-import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
-import { SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';
+import { differenceOf, fromProject } from '../../runner/soak/folder/plan-files.ts';
+import { SoakFolder, type SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
 import {
   ENDLESS_SEEDS,
   SEED_RANGE,
   SHARD,
   type Shard,
   seedsOf,
-} from '../../runner/soak/soak-seeds.ts';
+} from '../../runner/soak/folder/soak-seeds.ts';
+import { withSearchFirst } from '../../runner/soak/generate/rotation.ts';
+import { generatesLoad } from '../../runner/soak/generate-run.ts';
+import { MAX_UNKNOWN } from '../../runner/soak/summary/tolerance.ts';
 import {
   GENERATOR_VERSION,
   isGenerated,
@@ -60,7 +61,6 @@ import {
   RUN_TIME_RANGE,
   SHORT_RUNS,
 } from '../../runner/soak/swarm-run-time.ts';
-import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
 import { REDIS_ADDRESS } from '../flags/redis-address.ts';
 import { withGivenFaults } from './given-faults.ts';

@@ -9,8 +9,8 @@ import type { PageCase, PageSeed, SoakPageData } from '../../reports/model/soak-
 import { shortened } from '../../reports/terminal/terminal.ts';
 import { worst } from '../../rules/verdict.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 
 /** About a megabyte of the page. */

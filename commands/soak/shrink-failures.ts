@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../checker/errors/error-message.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { oneLine } from '../../reports/terminal/terminal.ts';
-import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import type { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import { shrink } from '../shrink/shrink.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 
 let folder = '';

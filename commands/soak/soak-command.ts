@@ -3,10 +3,14 @@ import { loadExtension } from '../../extensions.ts';
 import { configFileOf } from '../../runner/request/config-file.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import { localSeeds, type SeedRunner } from '../../runner/soak/run-seed.ts';
-import { soak } from '../../runner/soak/soak.ts';
-import { SILENT_SOAK, type SoakProgress, soakProgressOn } from '../../runner/soak/soak-progress.ts';
-import { ENDLESS_SEEDS } from '../../runner/soak/soak-seeds.ts';
+import { localSeeds, type SeedRunner } from '../../runner/soak/execution/run-seed.ts';
+import { soak } from '../../runner/soak/execution/soak.ts';
+import {
+  SILENT_SOAK,
+  type SoakProgress,
+  soakProgressOn,
+} from '../../runner/soak/execution/soak-progress.ts';
+import { ENDLESS_SEEDS } from '../../runner/soak/folder/soak-seeds.ts';
 import { hasOtherGenerator } from '../../runner/soak/swarm.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';

@@ -10,10 +10,10 @@ import { describeExtent, leadingHarms } from '../../reports/failures/describe.ts
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { joined, shortened } from '../../reports/terminal/terminal.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
-import { formatShard, type Shard } from '../../runner/soak/soak-seeds.ts';
-import { extentOf, seedsOf, subjectOfSoak } from '../../runner/soak/soak-totals.ts';
+import { formatShard, type Shard } from '../../runner/soak/folder/soak-seeds.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
+import { extentOf, seedsOf, subjectOfSoak } from '../../runner/soak/summary/soak-totals.ts';
 import { failureDetails, failureOverview } from './failures-github.ts';
 import { FAILURES_SHOWN, notSeenLines, undetectedDefects } from './soak-text.ts';
 

@@ -3,9 +3,9 @@ import { joined } from '../../reports/terminal/terminal.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { withDefects } from '../../reports/wording/target-name.ts';
 import { signed } from '../../reports/wording/wording.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 
 /** A soak as JUnit XML, with one test case per seed. */
 export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {

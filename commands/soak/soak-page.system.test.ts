@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
 import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';

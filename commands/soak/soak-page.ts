@@ -7,18 +7,18 @@ import { linkTo } from '../../reports/html/link.ts';
 import { fillPage, readTemplate } from '../../reports/html/template.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type { RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
-import { linksOfFailures, withReplay } from '../../runner/soak/failure-links.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
+import { linksOfFailures, withReplay } from '../../runner/soak/summary/failure-links.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import {
   caseOf,
   extentOf,
   seedsOf,
   summaryRows,
   testedBySoak,
-} from '../../runner/soak/soak-totals.ts';
+} from '../../runner/soak/summary/soak-totals.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import { resumeCommand } from './next-commands.ts';

@@ -10,9 +10,9 @@ import {
   ResultsLog,
   readResultsLog,
   type SeedResult,
-} from '../../runner/soak/results-log.ts';
-import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+} from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { acceptableOf } from '../../runner/store/acceptable.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';

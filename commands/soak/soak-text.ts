@@ -21,11 +21,11 @@ import { RESULT_COLUMNS, rowLines } from '../../reports/text/row-lines.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { acceptLines, WAVETANK_DEFECT } from '../../reports/wording/expected.ts';
 import { signed } from '../../reports/wording/wording.ts';
-import { adviceOf } from '../../runner/soak/expected-findings.ts';
-import { describeNotSeen } from '../../runner/soak/soak-history.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
-import { extentOf, subjectOfSoak, summaryRows } from '../../runner/soak/soak-totals.ts';
+import { adviceOf } from '../../runner/soak/summary/expected-findings.ts';
+import { describeNotSeen } from '../../runner/soak/summary/soak-history.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
+import { extentOf, subjectOfSoak, summaryRows } from '../../runner/soak/summary/soak-totals.ts';
 import { nextCommands } from './next-commands.ts';
 
 /** Distinct failures that are shown in full; `summary.json` and the page have all of them. */

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { withPage } from '../../testing/programs/browser.ts';
 

@@ -6,15 +6,15 @@ import { type Job, Queue, QueueEvents } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { UsageError } from '../../base/usage-error.ts';
 import { withoutCredentials } from '../../commands/flags/redis-address.ts';
-import { inProject, sourceRenames } from '../../runner/soak/plan-files.ts';
-import { relocateRun, renamePaths } from '../../runner/soak/relocate-run.ts';
 import {
   resultWithoutRun,
   type SeedEnd,
   type SeedRequest,
   type SeedRunner,
-} from '../../runner/soak/run-seed.ts';
-import type { SoakPlan, SoakRecord } from '../../runner/soak/soak-folder.ts';
+} from '../../runner/soak/execution/run-seed.ts';
+import { inProject, sourceRenames } from '../../runner/soak/folder/plan-files.ts';
+import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
+import type { SoakPlan, SoakRecord } from '../../runner/soak/folder/soak-folder.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { connect, ping, QUEUE, type SeedJob, type SeedResponse, unpackFiles } from './seed-job.ts';
 

@@ -5,8 +5,8 @@
  */
 
 import { formatCommand } from '../../base/format-command.ts';
-import type { SeedRunner } from '../../runner/soak/run-seed.ts';
-import type { SoakRecord } from '../../runner/soak/soak-folder.ts';
+import type { SeedRunner } from '../../runner/soak/execution/run-seed.ts';
+import type { SoakRecord } from '../../runner/soak/folder/soak-folder.ts';
 import { QueuedSeeds, SEEDS_QUEUED } from './queued-seeds.ts';
 
 export async function openQueue(

@@ -1,6 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { parseDuration } from '../../runner/settings/duration.ts';
-import { findRun } from '../../runner/soak/find-run.ts';
+import { findRun } from '../../runner/soak/results-folder/find-run.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 
 /** Keyword for the time of a saved run's first violation. */

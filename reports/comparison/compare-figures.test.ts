@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { standingOf } from '../../runner/soak/night-standing.ts';
+import { standingOf } from '../../runner/soak/nights/night-standing.ts';
 import { FIGURE_KINDS, soakWithFigure } from '../../testing/samples/sample-figures.ts';
 import type { ComparedFigure } from '../model/comparison.ts';
 import { compareResults } from './compare.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Counters } from '../../checker/counters.ts';
 import { countPerformance } from '../../checker/rows/performance.ts';
 import type { RunCheck } from '../../checker/rows/run-check.ts';
-import { sampledSeeds } from '../../runner/soak/soak-figures.ts';
+import { sampledSeeds } from '../../runner/soak/nights/soak-figures.ts';
 import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
 import { SAMPLE_RESULTS, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import type { FigureResult, ResultComparison } from '../model/comparison.ts';

@@ -13,6 +13,7 @@ import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings
 import type { Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
+import type { SoakPlan } from './folder/soak-folder.ts';
 import { generateBackground } from './generate/background.ts';
 import { withDimensions } from './generate/dimensions.ts';
 import { type Generated, type Streams, streamsOf, withPins } from './generate/draws.ts';
@@ -23,7 +24,6 @@ import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
 import { caseOfSeed } from './generate/rotation.ts';
 import { LONG_RUN_US } from './long-runs.ts';
-import type { SoakPlan } from './soak-folder.ts';
 import { generateSettings, pick, type Swarm } from './swarm.ts';
 
 /** The cases whose soak has the seeds of a soak of all cases. */

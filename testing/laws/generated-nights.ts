@@ -7,10 +7,10 @@ import type { CheckResult } from '../../checker/checker.ts';
 import { checkOf, RULES, type RuleId } from '../../rules/catalogue/index.ts';
 import { violationOf } from '../../rules/violation.ts';
 import { violationsOfRun } from '../../runner/signatures/violations.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { historyBefore } from '../../runner/soak/soak-history.ts';
-import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import { historyBefore } from '../../runner/soak/summary/soak-history.ts';
+import { composeSoakReport, type SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { sampleResult } from '../samples/sample-soak.ts';
 

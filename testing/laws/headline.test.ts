@@ -6,7 +6,7 @@ import { causesOf } from '../../reports/store-index/causes.ts';
 import { latestOf } from '../../reports/store-index/latest.ts';
 import { checksOfWorstFailure } from '../../runner/phases/worst-failure.ts';
 import { failureName, failuresIn } from '../../runner/run/failed-check.ts';
-import { readSoaks } from '../../runner/soak/read-store.ts';
+import { readSoaks } from '../../runner/soak/results-folder/read-store.ts';
 import {
   checksOf,
   type FailingRules,

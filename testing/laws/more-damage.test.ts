@@ -7,7 +7,7 @@ import {
 import { harmsOf } from '../../reports/failures/rank.ts';
 import { HARMS, type Harm, harmsData } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { sampleViolation } from '../samples/sample-violation.ts';
 import { type FailingSeeds, failingRules, failingSeeds, withNights } from './generated-nights.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import { rowsOfSoak } from '../../runner/soak/soak-rows.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import { withRowViolations } from '../../runner/store/upgrade/soak-rows.ts';
 import { sampleSoakReport } from '../samples/sample-soak.ts';
 import { breaksContract, resultsOf, rowsOfSeed, SEEDS } from './generated-rows.ts';

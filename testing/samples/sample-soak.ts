@@ -1,7 +1,7 @@
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { verdictOfOutcome } from '../../runner/soak/soak-outcome.ts';
-import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import { verdictOfOutcome } from '../../runner/soak/folder/soak-outcome.ts';
+import { composeSoakReport, type SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { upgradedSeed } from '../../runner/store/upgrade/soak-results.ts';
 

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { saveSoakReport } from '../../commands/soak/report-soak.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { SoakFolder } from '../../runner/soak/soak-folder.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import type { Shard } from '../../runner/soak/soak-seeds.ts';
+import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import type { Shard } from '../../runner/soak/folder/soak-seeds.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 
 /**

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { packageRoot } from '../../package-root.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import type { Figures } from './figures.ts';
 import { shuffled } from './shuffled.ts';
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { PhaseName, RunReport } from '../../reports/model/run-report.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
-import { elapsedSeconds, peekResultsLog } from '../../runner/soak/results-log.ts';
-import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
+import { elapsedSeconds, peekResultsLog } from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { PAST_BUGS } from './past-bugs.ts';
 import { SeedIngredients } from './seed-ingredients.ts';
 

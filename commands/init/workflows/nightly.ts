@@ -1,5 +1,5 @@
 /** The frame of every nightly workflow: the history, the soaks, the summary and the issue. */
-import { ARTIFACT, ISSUE_SUBJECT } from '../../report/night-text.ts';
+import { ARTIFACT, ISSUE_SUBJECT } from '../../report/nights/night-text.ts';
 import { type Installation, RESTORE_CACHE, SAVE_CACHE, UPLOAD } from './steps.ts';
 import {
   expression,

@@ -1,6 +1,6 @@
 /** The workflows for a checkout of TiDB. Both compare its build with a base. */
-import { LAST_PASSED } from '../../report/last-passed.ts';
-import { ARTIFACT } from '../../report/night-text.ts';
+import { LAST_PASSED } from '../../report/nights/last-passed.ts';
+import { ARTIFACT } from '../../report/nights/night-text.ts';
 import { type NightlyPlan, seedsOfNight } from './nightly.ts';
 import {
   INSTALL_WATCHMAKER,

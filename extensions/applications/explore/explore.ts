@@ -3,7 +3,7 @@ import { type Exercised, exercisedIn } from '../../../runner/run/exercised.ts';
 import { SILENT } from '../../../runner/run/progress.ts';
 import { run } from '../../../runner/run/run.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
-import { addToIndex } from '../../../runner/soak/write-index.ts';
+import { addToIndex } from '../../../runner/soak/results-folder/write-index.ts';
 import { userFrames } from '../node/source-positions.ts';
 import { describeDivergence } from './divergence.ts';
 import { ExploreError } from './explore-error.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { lengthOfRun } from '../../../reports/wording/target-wording.ts';
-import type { SoakReport } from '../../../runner/soak/soak-report.ts';
-import { rowsOfSoak } from '../../../runner/soak/soak-rows.ts';
+import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
+import { rowsOfSoak } from '../../../runner/soak/summary/soak-rows.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
 

@@ -13,7 +13,7 @@ import { type ContractSummary, RunContract } from '../../../checker/quota/run-co
 import { KnownFailures } from '../../../reports/failures/novelty.ts';
 import type { FailureGroup } from '../../../reports/model/failure-group.ts';
 import { violationsOfRun } from '../../../runner/signatures/violations.ts';
-import { failuresOfSoak } from '../../../runner/soak/soak-failures.ts';
+import { failuresOfSoak } from '../../../runner/soak/summary/soak-failures.ts';
 import { sampleResult } from '../../../testing/samples/sample-soak.ts';
 import { describeCrash } from '../logs/crashes.ts';
 import { logOf } from '../testing/sample-logs.ts';

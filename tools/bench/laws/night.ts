@@ -6,7 +6,7 @@ import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../../reports/model/shrink-report.ts';
 import { describeHarm, HARMS, type Harm, harmsData } from '../../../rules/harm.ts';
 import type { ReplayAnswer } from '../../../runner/run/replay.ts';
-import type { SoakReport } from '../../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { RunFolder, runsIn } from '../../../runner/store/run-folder.ts';
 import type { Findings } from './findings.ts';
 import { tryKill } from './kill.ts';

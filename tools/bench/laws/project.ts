@@ -8,8 +8,8 @@ import { MUTANT_RECIPES } from '../../../commands/mutants/mutant-recipes.ts';
 import { entryLines } from '../../../reports/wording/expected.ts';
 import { replayCommand } from '../../../runner/settings/replay-command.ts';
 import { writePlan } from '../../../runner/settings/write-yaml.ts';
-import { SOAK_FILES } from '../../../runner/soak/soak-folder.ts';
-import type { SoakReport } from '../../../runner/soak/soak-report.ts';
+import { SOAK_FILES } from '../../../runner/soak/folder/soak-folder.ts';
+import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { type CommandExit, programIn } from '../../../testing/commands/in-process.ts';
 
 /** Longer recipes would take most of the time, and add no other kind of result. */

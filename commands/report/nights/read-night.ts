@@ -1,0 +1,125 @@
+/** Collects all that a job's soaks and steps have left, for `report --night`. */
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import * as z from 'zod';
+import { ifPossible } from '../../../base/if-possible.ts';
+import type { VerdictKind } from '../../../checker/checker.ts';
+import { describeTrend } from '../../../reports/comparison/trend-words.ts';
+import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
+import type { FailureGroup } from '../../../reports/model/failure-group.ts';
+import { type LatestResults, latestOf } from '../../../reports/store-index/latest.ts';
+import { SOAK_FILES, SoakFolder } from '../../../runner/soak/folder/soak-folder.ts';
+import { readTrends } from '../../../runner/soak/nights/trends.ts';
+import { indexSoak } from '../../../runner/soak/results-folder/read-store.ts';
+import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
+import { versions } from '../../../runner/store/version.ts';
+import { type NightNote, readNightNotes } from '../../shared/night-notes.ts';
+import { readSoak } from '../soak-state.ts';
+
+export interface NightSoak {
+  readonly name: string;
+  readonly report: SoakReport;
+  /** False if it was killed, for example at the time limit of its step. */
+  readonly hasEnded: boolean;
+}
+
+export interface Night {
+  /** Never valid if a soak or another step did not finish. */
+  readonly verdict: VerdictKind;
+  /** Absent if no soak has a result. */
+  readonly results: LatestResults | undefined;
+  /** In the order in which they ran. */
+  readonly soaks: readonly NightSoak[];
+  /** One sentence; absent without an earlier night. */
+  readonly trend: string | undefined;
+  /** The ids of the steps that failed, except those of the soaks that say why. */
+  readonly failedSteps: readonly string[];
+  readonly notes: readonly NightNote[];
+  readonly artifactUrl: string | undefined;
+}
+
+/** GitHub's `steps` context. */
+const STEPS = z.record(
+  z.string(),
+  z.object({ conclusion: z.string(), outputs: z.record(z.string(), z.unknown()).nullish() }),
+);
+
+export function readNight(out: string): Night {
+  const all = SoakFolder.all(out)
+    .flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? [])
+    .sort((a, b) => Date.parse(a.record.startedAt) - Date.parse(b.record.startedAt));
+  const tonight = stampOfNight(all.at(-1));
+  const folders = all.filter((folder) => isSameNight(stampOf(folder), tonight));
+  const hasHistory = all.some(
+    (folder) => !folders.includes(folder) && existsSync(folder.file(SOAK_FILES.summary)),
+  );
+  const read = folders
+    .map((folder) => ({ folder, ...readSoak(folder) }))
+    .filter(({ state, report }) => state === 'ended' || report.seeds.done > 0);
+  const soaks = read.map(({ folder, state, report }) => ({
+    name: basename(folder.path),
+    report,
+    hasEnded: state === 'ended',
+  }));
+  const indexed = read.map(({ folder, report }) => ({
+    ...indexSoak(out, folder, report),
+    failures: report.failures.map(withSavedReport),
+    ...(!hasHistory && { earlierSoaks: 0 }),
+  }));
+  const results = latestOf({ runs: [], soaks: indexed.reverse() });
+  const steps = readSteps();
+  const failedSteps = Object.entries(steps)
+    .filter(([, { conclusion }]) => conclusion === 'failure' || conclusion === 'cancelled')
+    .map(([id]) => id)
+    .filter((id) => !soaks.some((soak) => isFailedSoakOf(id, soak)));
+  const notes = readNightNotes();
+  const isComplete =
+    failedSteps.length === 0 &&
+    notes.every(({ kind }) => kind !== 'error') &&
+    read.length === folders.length &&
+    soaks.every(({ hasEnded }) => hasEnded);
+  const { verdict = 'unknown' } = results ?? {};
+  const names = soaks.map(({ name }) => name);
+  const urls = Object.values(steps).map(({ outputs }) => outputs?.['artifact-url']);
+  return {
+    verdict: verdict === 'valid' && !isComplete ? 'unknown' : verdict,
+    results,
+    soaks,
+    trend: hasHistory
+      ? describeTrend(
+          readTrends(out, () => ''),
+          names,
+        )
+      : undefined,
+    failedSteps,
+    notes,
+    artifactUrl: urls.find((url): url is string => typeof url === 'string' && url !== ''),
+  };
+}
+
+function stampOf({ record }: SoakFolder): NightStamp {
+  return { startedAt: record.startedAt, ...record.versions };
+}
+
+/** A job in which no soak began must not report the night before it. */
+function stampOfNight(newest: SoakFolder | undefined): NightStamp {
+  const now = { startedAt: new Date().toISOString(), ...versions() };
+  return now.ciRun === undefined && newest !== undefined ? stampOf(newest) : now;
+}
+
+function readSteps(): z.infer<typeof STEPS> {
+  const { WAVETANK_STEPS: text = '{}' } = process.env;
+  return ifPossible(() => STEPS.parse(JSON.parse(text))) ?? {};
+}
+
+/** The step `short` writes the soak `short-42`. */
+function isFailedSoakOf(step: string, { name, report, hasEnded }: NightSoak): boolean {
+  return name.replace(/-\d+$/, '') === step && (report.verdict !== 'valid' || !hasEnded);
+}
+
+/** `--max-size` may have deleted the run since its soak ended. */
+function withSavedReport(failure: FailureGroup): FailureGroup {
+  if (failure.report === undefined || existsSync(failure.report)) return failure;
+  const { report: _, smallest: __, ...rest } = failure;
+  return rest;
+}

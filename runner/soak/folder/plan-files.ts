@@ -1,0 +1,47 @@
+import { relative, resolve } from 'node:path';
+import { isCodeFile } from '../../settings/case-name.ts';
+import type { Renames } from './relocate-run.ts';
+import type { SoakPlan } from './soak-folder.ts';
+
+/**
+ * Makes the paths of the user's cases and nemeses relative to the project folder, which differs
+ * between machines.
+ */
+export function fromProject(plan: SoakPlan, project: string): SoakPlan {
+  return withFiles(plan, (file) => relative(project, file));
+}
+
+/** The plan with absolute paths. */
+export function inProject(plan: SoakPlan, project: string): SoakPlan {
+  return withFiles(plan, (file) => resolve(project, file));
+}
+
+/** The first difference between two plans: `case is "bank", not "ledger"`. */
+export function differenceOf(plan: SoakPlan, other: SoakPlan): string | undefined {
+  const was: Readonly<Record<string, unknown>> = { ...plan, ...plan.swarm };
+  const now: Readonly<Record<string, unknown>> = { ...other, ...other.swarm };
+  const differs = Object.keys(now).find(
+    (key) => key !== 'swarm' && JSON.stringify(was[key]) !== JSON.stringify(now[key]),
+  );
+  if (differs === undefined) return undefined;
+  return `${differs} is ${JSON.stringify(was[differs])}, not ${JSON.stringify(now[differs])}`;
+}
+
+/** The source files of a plan, in the same order on every machine. */
+export function filesOf({ case: name, swarm }: SoakPlan): string[] {
+  return [name, ...(swarm.pins.nemeses ?? [])].filter(isCodeFile);
+}
+
+/** Maps the source files of a plan on another machine to their paths on this one. */
+export function sourceRenames(there: SoakPlan, here: SoakPlan): Renames {
+  const local = filesOf(here);
+  return new Map(filesOf(there).map((file, i) => [file, local[i] ?? file]));
+}
+
+export function withFiles(plan: SoakPlan, rename: (file: string) => string): SoakPlan {
+  const name = (each: string): string => (isCodeFile(each) ? rename(each) : each);
+  const { pins } = plan.swarm;
+  const nemeses = pins.nemeses?.map(name);
+  const swarm = { ...plan.swarm, pins: nemeses === undefined ? pins : { ...pins, nemeses } };
+  return { ...plan, case: name(plan.case), swarm };
+}

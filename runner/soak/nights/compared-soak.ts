@@ -1,0 +1,91 @@
+import { counted } from '../../../base/counted.ts';
+import { span } from '../../../base/virtual-time.ts';
+import type { ComparedResult, SetupEntry } from '../../../reports/comparison/compare.ts';
+import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
+import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from '../../compare/setup.ts';
+import { isCodeFile, labelOf } from '../../settings/case-name.ts';
+import { printed } from '../../settings/replay-command.ts';
+import { SETTING_LIST } from '../../settings/settings.ts';
+import { targetOf } from '../../settings/target.ts';
+import type { SoakFolder, SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakReport } from '../summary/soak-report.ts';
+import type { RunTimeRange } from '../swarm-run-time.ts';
+
+export function comparedSoak(
+  { path: folder, record }: SoakFolder,
+  report: SoakReport,
+  runs: readonly SampledRun[],
+): ComparedResult {
+  const { plan, versions, seeds } = record;
+  const title = `${report.case} on ${report.target}, ${counted(report.seeds.done, 'seed')}`;
+  return {
+    kind: 'soak',
+    side: { folder, verdict: report.verdict, title },
+    setup: [
+      ...entriesOfVersions(report.target, versions),
+      { name: 'seeds', value: seeds },
+      ...setupOfPlan(plan),
+    ],
+    ...conditionsOf(plan),
+    failures: report.failures,
+    expected: report.expectedViolations ?? [],
+    runs,
+  };
+}
+
+/** Soaks with the same key have the same load and faults, and form one trend. */
+export function loadKeyOf(plan: SoakPlan): string {
+  const load = setupOfPlan(plan).filter(({ role }) => role === 'load');
+  // Only the faults that the user chose count, because a release may add to the default ones.
+  const { faults, pins } = plan.swarm;
+  const chosen = faults ? describeFaultPlan(faults) : pins.nemeses?.toSorted();
+  return JSON.stringify([load, chosen, conditionsOf(plan)]);
+}
+
+function conditionsOf({ swarm }: SoakPlan): Pick<ComparedResult, 'isSimulated' | 'lengthUs'> {
+  const { pins, runTime } = swarm;
+  return { isSimulated: targetOf(pins).isSimulated, lengthUs: pins.runTimeUs ?? runTime.toUs };
+}
+
+/** Every part of the plan has an entry, so two set-ups are the same only if their plans are. */
+function setupOfPlan({ case: caseName, swarm, checkDeterminism }: SoakPlan): SetupEntry[] {
+  const {
+    pins,
+    nemeses,
+    faults,
+    generatorVersion = 1,
+    cores,
+    runTime,
+    searchTime,
+    ...rest
+  } = swarm;
+  const { allowsMix, notInMix = [], application, ...others } = rest;
+  // A new field of the plan does not compile until it has an entry. The version has these two.
+  others satisfies Record<Exclude<keyof typeof others, 'product' | 'version'>, never>;
+  const settings = SETTING_LIST.flatMap(([name, { flag }]) =>
+    pins[name] === undefined ? [] : { name: flag, value: printed(name, pins[name]) },
+  );
+  const generator = `version ${generatorVersion}${cores === undefined ? '' : ` for ${counted(cores, 'core')}`}`;
+  const planned = faults && counted(faults.length, 'planned fault');
+  const ranges = [runTime, searchTime ?? []].flat().map(describeRange);
+  const ofGenerator = {
+    generator,
+    faults: planned ?? (pins.nemeses ?? nemeses).join(', '),
+    'fault plan': faults ? describeFaultPlan(faults) : '',
+    mix: allowsMix ? ['allowed', ...notInMix.map((name) => `without ${name}`)].join(', ') : '',
+    'generated run times': pins.runTimeUs === undefined ? ranges.join('; ') : '',
+  };
+  return [
+    ...entriesOfSettings([{ name: 'case', value: labelOf(caseName) }, ...settings]),
+    ...Object.entries(ofGenerator).map(
+      ([name, value]): SetupEntry => ({ name, value, role: 'generator' }),
+    ),
+    { name: 'case file', value: isCodeFile(caseName) ? caseName : '' },
+    { name: 'check-determinism', value: checkDeterminism ? 'on' : '' },
+    { name: 'application', value: JSON.stringify(application) ?? '' },
+  ];
+}
+
+function describeRange({ fromUs, toUs }: RunTimeRange): string {
+  return `${span(fromUs)} to ${span(toUs)}`;
+}

@@ -1,0 +1,109 @@
+/** The figures of a store's soaks over the nights, and the nights that are clearly worse. */
+import { basename } from 'node:path';
+import { groupBy } from '../../../base/group-by.ts';
+import { ifPossible } from '../../../base/if-possible.ts';
+import type { ComparedResult } from '../../../reports/comparison/compare.ts';
+import { typicalFigures } from '../../../reports/comparison/typical-value.ts';
+import type { ResultComparison } from '../../../reports/model/comparison.ts';
+import type { NightlyTrend, TrendNight } from '../../../reports/model/store-index.ts';
+import { SoakFolder } from '../folder/soak-folder.ts';
+import { readSummary } from '../summary/soak-history.ts';
+import { comparedSoak, loadKeyOf } from './compared-soak.ts';
+import { NIGHTS_COMPARED, standingOf } from './night-standing.ts';
+import { readFigures } from './soak-figures.ts';
+
+const NIGHTS_SHOWN = 30;
+/** The most frequent figures, beside those that were worse on some night. */
+const FIGURES_SHOWN = 12;
+
+interface Night {
+  readonly folder: SoakFolder;
+  readonly result: ComparedResult;
+  readonly title: string;
+  readonly version: string;
+}
+
+/**
+ * One trend for each load that was soaked more than once, the latest first.
+ *
+ * @param linkOf is given the comparison that shows why a night is worse
+ */
+export function readTrends(
+  out: string,
+  linkOf: (comparison: ResultComparison) => string,
+): NightlyTrend[] {
+  const soaks = SoakFolder.all(out)
+    .flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? [])
+    .filter(({ record }) => record.shard === undefined)
+    .sort((a, b) => Date.parse(b.record.startedAt) - Date.parse(a.record.startedAt));
+  return [...groupBy(soaks, ({ record }) => ifPossible(() => loadKeyOf(record.plan)) ?? '')]
+    .filter(([key, same]) => key !== '' && same.length > 1)
+    .map(([, same]) => same.slice(0, NIGHTS_SHOWN + NIGHTS_COMPARED).flatMap(readNight))
+    .filter((nights) => nights.length > 1)
+    .map((nights) => trendOf(nights.reverse(), linkOf));
+}
+
+function readNight(folder: SoakFolder): Night[] {
+  const runs = readFigures(folder);
+  const report = runs?.length ? readSummary(folder) : undefined;
+  if (!runs || !report) return [];
+  const result = comparedSoak(folder, report, runs);
+  return [{ folder, result, title: report.case, version: report.target }];
+}
+
+/** @param all oldest first */
+function trendOf(
+  all: readonly Night[],
+  linkOf: (comparison: ResultComparison) => string,
+): NightlyTrend {
+  const shown = all.slice(-NIGHTS_SHOWN);
+  const nights = shown.map((night): TrendNight => {
+    const { path, record } = night.folder;
+    const { commit } = record.versions;
+    return {
+      name: basename(path),
+      startedAt: record.startedAt,
+      version: night.version,
+      ...(commit !== undefined && { commit }),
+      ...judged(night, all, linkOf),
+    };
+  });
+  const worse = new Set(nights.flatMap((night) => night.worse?.figures ?? []).map(nameOf));
+  const values = shown.map(({ result }) => typicalFigures(result.runs));
+  const figures = [...groupBy(values.toReversed().flat(), nameOf).values()]
+    .filter(([{ name }], nth) => nth < FIGURES_SHOWN || worse.has(name))
+    .map(([{ name, unit }]) => ({
+      name,
+      unit,
+      values: values.map((own) => own.find((one) => one.name === name)?.value ?? null),
+    }));
+  return { title: shown.at(-1)?.title ?? '', nights, figures };
+}
+
+/**
+ * Only the last night is compared with the oldest, because a regression that stays would otherwise
+ * mark every later night.
+ */
+function judged(
+  night: Night,
+  all: readonly Night[],
+  linkOf: (comparison: ResultComparison) => string,
+): Pick<TrendNight, 'worse' | 'notWorse' | 'undecided'> {
+  const before = all.slice(0, all.indexOf(night)).map(({ result }) => result);
+  const [previous, ...earlier] = before.reverse();
+  if (previous === undefined) return { notWorse: 0 };
+  const oldest = night === all.at(-1) ? all.slice(-NIGHTS_SHOWN)[0] : undefined;
+  const standing = standingOf(night.result, [previous, ...earlier], oldest?.result);
+  const { step, drift, notWorse, undecided, evidence } = standing;
+  const since = oldest?.folder.record.startedAt ?? '';
+  const figures = [...step, ...drift.map((figure) => ({ ...figure, since }))];
+  return {
+    notWorse,
+    ...(oldest && { undecided }),
+    ...(figures.length > 0 && { worse: { figures, link: linkOf(evidence) } }),
+  };
+}
+
+function nameOf({ name }: { readonly name: string }): string {
+  return name;
+}

@@ -1,0 +1,73 @@
+import { lstatSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { FILES } from '../../store/run-folder.ts';
+import { StoreError } from '../../store/store-error.ts';
+import type { SoakFolder } from '../folder/soak-folder.ts';
+import { readSummary } from '../summary/soak-history.ts';
+import { ownRuns, ownSoaks } from './own-files.ts';
+
+export interface SizeLimitResult {
+  /** Number of deleted runs. */
+  readonly runs: number;
+  /** Number of remaining runs whose servers' data was deleted. */
+  readonly serverData: number;
+  /** The folders of the soaks that lost something. */
+  readonly soaks: readonly string[];
+  /** The size of the results folder afterwards. */
+  readonly bytes: number;
+}
+
+interface SizedRun {
+  readonly soak: string;
+  readonly path: string;
+  /** Without the servers' data. */
+  readonly bytes: number;
+  /** The position of the failure whose example it is, the worst first; after all others if none. */
+  readonly rank: number;
+}
+
+/**
+ * Deletes saved runs of soaks until the results folder fits. The servers' data goes first, then the
+ * largest runs that no summary names, and the example of the worst failure last.
+ */
+export function limitSize(out: string, maxBytes: number): SizeLimitResult {
+  let bytes = sizeOf(out);
+  const all = bytes > maxBytes ? ownSoaks(out).flatMap(sizedRuns) : [];
+  // A run that exceeds the limit alone must go anyway, so no other run is deleted for its sake.
+  const isTooLarge = (run: SizedRun): number => Number(run.bytes > maxBytes);
+  all.sort((a, b) => isTooLarge(b) - isTooLarge(a) || b.rank - a.rank || b.bytes - a.bytes);
+  const deleteWhileTooLarge = (pathOf: (run: SizedRun) => string): SizedRun[] =>
+    all.filter((run) => {
+      const path = pathOf(run);
+      const size = bytes > maxBytes ? sizeOf(path) : 0;
+      if (size > 0) StoreError.guard(path, () => rmSync(path, { recursive: true }));
+      bytes -= size;
+      return size > 0;
+    });
+  const withoutData = deleteWhileTooLarge(({ path }) => join(path, FILES.serverData));
+  const deleted = deleteWhileTooLarge(({ path }) => path);
+  return {
+    runs: deleted.length,
+    serverData: withoutData.filter((run) => !deleted.includes(run)).length,
+    soaks: [...new Set([...withoutData, ...deleted].map(({ soak }) => soak))],
+    bytes,
+  };
+}
+
+function sizedRuns(soak: SoakFolder): SizedRun[] {
+  const examples = (readSummary(soak)?.failures ?? []).map(({ runDir, harms }) =>
+    [runDir, ...harms.map((harm) => harm.runDir)].flatMap((dir) => (dir ? soak.file(dir) : [])),
+  );
+  return ownRuns(soak).map((path) => {
+    const at = examples.findIndex((paths) => paths.includes(path));
+    const bytes = sizeOf(path) - sizeOf(join(path, FILES.serverData));
+    return { soak: soak.path, path, bytes, rank: at < 0 ? Number.MAX_SAFE_INTEGER : at };
+  });
+}
+
+/** Links are not followed. */
+function sizeOf(path: string): number {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (!stats?.isDirectory()) return stats?.size ?? 0;
+  return readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 0);
+}

@@ -1,0 +1,163 @@
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { ifPossible } from '../../../base/if-possible.ts';
+import { linkTo } from '../../../reports/html/link.ts';
+import type { FailureGroup, ShownFailure } from '../../../reports/model/failure-group.ts';
+import type { Headline } from '../../../reports/model/run-summary.ts';
+import type {
+  Indexed,
+  IndexedRun,
+  IndexedSoak,
+  StoreIndex,
+} from '../../../reports/model/store-index.ts';
+import { shortened } from '../../../reports/terminal/terminal.ts';
+import { testedByRun } from '../../../reports/wording/target-name.ts';
+import type { Violation } from '../../../rules/violation.ts';
+import { labelOf, labelOfRun } from '../../settings/case-name.ts';
+import { signaturesOf } from '../../store/json-fields.ts';
+import { FILES, RunFolder, runsIn } from '../../store/run-folder.ts';
+import { readRunStatus } from '../../store/run-status.ts';
+import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
+import { linksOfFailures, withReplay } from '../summary/failure-links.ts';
+import { describeNotSeen, readSummary } from '../summary/soak-history.ts';
+import { rowsOfSoak } from '../summary/soak-rows.ts';
+import { targetOfSoak } from '../summary/soak-target.ts';
+import { testedBySoak } from '../summary/soak-totals.ts';
+
+const COMMIT_CHARS = 8;
+const CAUSE_CHARS = 240;
+/** Cause shown for a soak that is still running or was killed. */
+const UNFINISHED = 'not finished';
+
+/**
+ * Reads the runs and soaks of a store, including the runs saved by its soaks. Unreadable ones are
+ * skipped.
+ *
+ * @param elsewhere additional soak folders, which may be outside the store
+ */
+export function readStore(out: string, elsewhere: readonly string[] = []): StoreIndex {
+  const paths = new Set([...SoakFolder.all(out), ...elsewhere].map((path) => resolve(path)));
+  const soaks = [...paths].flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? []);
+  const kept = soaks.flatMap((soak) =>
+    soak.savedRunFolders().flatMap((path) => indexRun(out, path, basename(soak.path))),
+  );
+  const runs = runsIn(out).flatMap((path) => indexRun(out, path, ''));
+  return {
+    runs: [...runs, ...kept].sort(newestFirst),
+    soaks: soaks.map((soak) => indexSoak(out, soak)).sort(newestFirst),
+  };
+}
+
+/** The readable soaks of a store, newest first, without reading their runs. */
+export function readSoaks(out: string): IndexedSoak[] {
+  return SoakFolder.all(out)
+    .flatMap((path) => ifPossible(() => indexSoak(out, SoakFolder.open(path))) ?? [])
+    .sort(newestFirst);
+}
+
+function newestFirst(a: Indexed, b: Indexed): number {
+  if (a.startedAt === b.startedAt) return a.name < b.name ? 1 : -1;
+  return a.startedAt < b.startedAt ? 1 : -1;
+}
+
+/** The index row of a run; empty if its record cannot be read. */
+export function indexRun(out: string, path: string, soak: string): IndexedRun[] {
+  const status = ifPossible(() => readRunStatus(new RunFolder(path)));
+  if (status === undefined) return [];
+  const { options, startedAt, summary, versions, state, verdict, cause } = status;
+  // With an explicit plan or a short run, the nemeses that ran differ from those requested.
+  const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
+  const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
+  const nemeses = ran.size === 0 ? 'no nemesis' : [...ran].join(', ');
+  const row: IndexedRun = {
+    name: basename(path),
+    startedAt,
+    soak,
+    case: labelOfRun(options),
+    ...(summary && { tested: testedByRun(summary) }),
+    seed: options.seed,
+    verdict,
+    cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,
+    simulatedSeconds: summary?.simulatedSeconds ?? 0,
+    wallSeconds: summary?.wallSeconds ?? 0,
+    configuration: `${options.preset}, ${nemeses}`,
+    commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
+    ...(versions.ciRun && { ciRun: versions.ciRun }),
+    signature: signaturesOf(summary?.violations).signature,
+    ...(summary?.violations && { violations: summary.violations.map(withShortCause) }),
+    ...(defects === undefined ? {} : { defects }),
+    report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
+    folder: linkTo(path, out),
+  };
+  return [row];
+}
+
+/** @param report for a soak that was killed, its results so far */
+export function indexSoak(out: string, soak: SoakFolder, report = readSummary(soak)): IndexedSoak {
+  const { path, record } = soak;
+  const { commit, ciRun } = record.versions;
+  const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
+  const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
+  return {
+    name: basename(path),
+    startedAt: record.startedAt,
+    case: labelOf(record.plan.case),
+    tested: report ? testedBySoak(report) : targetOfSoak(record.plan),
+    outcomes,
+    unsavedSeeds: Math.max(0, (report?.seeds.done ?? 0) - soak.savedRunFolders().length),
+    verdict: report?.verdict ?? 'unknown',
+    cause: report?.cause ?? UNFINISHED,
+    simulatedSeconds: report?.simulatedSeconds ?? 0,
+    wallSeconds: report?.wallSeconds ?? 0,
+    seeds: record.seeds,
+    runTimeUs: record.plan.swarm.runTime.toUs,
+    ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
+    ...(ciRun && { ciRun }),
+    harms: report?.harms ?? [],
+    failures: report?.failures.map((failure) => indexFailure(soak, failure)) ?? [],
+    earlierSoaks: report?.earlierSoaks ?? 0,
+    links: report ? linksOfFailures({ ...report, folder: path }, out) : {},
+    notSeen: (report?.notSeen ?? []).map((one) => ({
+      signature: one.signature,
+      ...(one.also && { also: one.also }),
+      text: describeNotSeen(one),
+    })),
+    rows: report === undefined ? [] : rowsOfSoak(report),
+    summary: page === undefined ? '' : linkTo(page, out),
+    folder: linkTo(path, out),
+  };
+}
+
+function indexFailure(soak: SoakFolder, failure: FailureGroup): ShownFailure {
+  const { headline, smallest, ...group } = failure;
+  const isSaved = group.runDir !== '' && existsSync(soak.file(group.runDir));
+  return {
+    ...(smallest ? group : withReplay(soak.path, group)),
+    ...(headline && { headline: withShortEvidence(headline) }),
+    violations: group.violations.map(withShortCause),
+    runDir: isSaved ? group.runDir : '',
+    command: isSaved && smallest ? smallest.command : group.command,
+  };
+}
+
+/** The index says what was expected and observed, and links to the rest of the evidence. */
+function withShortEvidence(headline: Headline): Headline {
+  const { sentence, symptom, suspect, violated, rule, evidence } = headline;
+  const stated = {
+    sentence: shortened(sentence, CAUSE_CHARS),
+    ...(symptom && { symptom: shortened(symptom, CAUSE_CHARS) }),
+    ...(suspect && { suspect: shortened(suspect, CAUSE_CHARS) }),
+    violated,
+    rule,
+  };
+  if (evidence === undefined) return stated;
+  const { kind, component } = evidence;
+  const expected = shortened(evidence.expected, CAUSE_CHARS);
+  const observed = shortened(evidence.observed, CAUSE_CHARS);
+  return { ...stated, evidence: { kind, component, expected, observed } };
+}
+
+/** The index has thousands of violations, and links to their whole text. */
+function withShortCause(violation: Violation): Violation {
+  return { ...violation, cause: shortened(violation.cause, CAUSE_CHARS) };
+}

@@ -1,0 +1,145 @@
+import { readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { ifPossible } from '../../../base/if-possible.ts';
+import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
+import { describeNight, KnownFailures } from '../../../reports/failures/novelty.ts';
+import { worstFailureFirst } from '../../../reports/failures/rank.ts';
+import type { FailureGroup, KnownSince } from '../../../reports/model/failure-group.ts';
+import { oneLine, shortened } from '../../../reports/terminal/terminal.ts';
+import type { Violation } from '../../../rules/violation.ts';
+import { NONE } from '../../settings/options.ts';
+import { entryOf } from '../../signatures/entry.ts';
+import { upgradedSoakSummary } from '../../store/upgrade/soak-results.ts';
+import { withRowViolations } from '../../store/upgrade/soak-rows.ts';
+import { SOAK_FILES, SoakFolder, type SoakRecord } from '../folder/soak-folder.ts';
+import type { SoakReport } from './soak-report.ts';
+import { targetOfSoak } from './soak-target.ts';
+
+/** A failure of an earlier soak. */
+export interface EarlierFailure
+  extends Pick<FailureGroup, 'signature' | 'also' | 'check' | 'cause'> {
+  /** The latest soak that had it. */
+  readonly lastSeen: KnownSince;
+}
+
+/** A failure that has not recurred is listed for this long. */
+const RECENT_MS = 14 * 86_400_000;
+
+/** The failures of the earlier soaks of a store. */
+export interface SoakHistory {
+  readonly soaks: number;
+  readonly known: KnownFailures;
+  /** Those that this soak could meet again, the latest first. */
+  readonly recent: readonly (readonly [FailureGroup, lastSeen: KnownSince])[];
+}
+
+/**
+ * Reads the summaries of the soaks that began before this one, except its own shards. Only those of
+ * earlier nights make a failure known. A summary passes on since when its failures were known, so
+ * that date outlives the soak that set it.
+ */
+export function historyBefore(out: string, { path, record }: SoakFolder): SoakHistory {
+  const earlier = SoakFolder.all(out)
+    .filter((other) => resolve(other) !== resolve(path))
+    .flatMap(summarised)
+    .filter(([{ record: other }]) => other.startedAt < record.startedAt)
+    .filter(([{ record: other }]) => other.shard === undefined || other.seeds !== record.seeds);
+  const relevant = earlier.filter(([other]) => isOfEarlierNight(other.record, record));
+  const stored = new Set(earlier.map(([other]) => other.record.startedAt));
+  const known = new KnownFailures();
+  for (const [folder, { failures }] of relevant) {
+    for (const { violations, knownSince } of failures) {
+      const isPassedOn = knownSince !== undefined && !stored.has(knownSince.startedAt);
+      known.add(violations, isPassedOn ? knownSince : sinceOf(folder));
+    }
+  }
+  const recent = earlier
+    .filter(
+      ([{ record: other }]) => isOfEarlierNight(other, record) || isOfOtherCiRun(other, record),
+    )
+    .filter(([other]) => isComparable(other.record, record))
+    .sort(([a], [b]) => Date.parse(b.record.startedAt) - Date.parse(a.record.startedAt))
+    .flatMap(([folder, { failures }]) =>
+      failures.flatMap((one) => (one.isTolerated ? [] : [[one, sinceOf(folder)] as const])),
+    );
+  return { soaks: earlier.length, known, recent };
+}
+
+/**
+ * Seeded defects stand for a change of the database. So a soak with fewer of them is an earlier
+ * night whenever it ran, and one with others explains no failure of a soak that lacks them.
+ */
+function isOfEarlierNight(earlier: SoakRecord, record: SoakRecord): boolean {
+  const [before, now] = [seededDefectsOf(earlier), seededDefectsOf(record)];
+  if (!before.every((name) => now.includes(name))) return false;
+  const timeOf = ({ startedAt, versions }: SoakRecord): NightStamp => ({ startedAt, ...versions });
+  return before.length < now.length || !isSameNight(timeOf(earlier), timeOf(record));
+}
+
+/** CI has reported its failures, also those of a seeded defect, so it also reports their end. */
+function isOfOtherCiRun(earlier: SoakRecord, record: SoakRecord): boolean {
+  const [before, now] = [earlier, record].map(({ versions }) => versions?.ciRun);
+  return before !== undefined && now !== undefined && before !== now;
+}
+
+export function seededDefectsOf({ plan }: SoakRecord): string[] {
+  return (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
+}
+
+/** A soak of another case or target says nothing about whether a failure is gone. */
+function isComparable(earlier: SoakRecord, { plan, startedAt }: SoakRecord): boolean {
+  return (
+    earlier.plan.case === plan.case &&
+    earlier.plan.swarm.pins.target === plan.swarm.pins.target &&
+    Date.parse(startedAt) - Date.parse(earlier.startedAt) <= RECENT_MS
+  );
+}
+
+/**
+ * Each recent failure that a soak did not have, once.
+ *
+ * @param violations those of the soak, also the expected ones
+ */
+export function notSeenIn(
+  violations: readonly Violation[],
+  { recent }: SoakHistory,
+): EarlierFailure[] {
+  const seen = new KnownFailures<{ readonly startedAt: string }>();
+  for (const one of violations) seen.add([one], { startedAt: '' });
+  // An earlier release may have stored the same failure without its variant.
+  const names = new Set(violations.flatMap((one) => [one.rule, entryOf(one)]));
+  return recent.flatMap(([failure, lastSeen]) => {
+    const isSeen = failure.violations.some(
+      (one) => seen.mayIncludeCause(one) || names.has(entryOf(one)),
+    );
+    seen.add(failure.violations, lastSeen);
+    const { signature, also, check, cause } = failure;
+    return isSeen ? [] : { signature, ...(also && { also }), check, cause, lastSeen };
+  });
+}
+
+export function describeNotSeen({ lastSeen, check, cause }: EarlierFailure): string {
+  return `not seen since ${describeNight(lastSeen)}: ${shortened(oneLine(`${check}: ${cause}`))}`;
+}
+
+/** The summary of a soak; undefined if it has not ended, or if the file is damaged. */
+export function readSummary(folder: SoakFolder): SoakReport | undefined {
+  return ifPossible(() => {
+    const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
+    const { target = targetOfSoak(folder.record.plan) } = report;
+    if (!Array.isArray(report.failures)) return undefined;
+    const upgraded = withRowViolations(upgradedSoakSummary({ ...report, target }));
+    return { ...upgraded, failures: upgraded.failures.toSorted(worstFailureFirst) };
+  });
+}
+
+function summarised(path: string): (readonly [SoakFolder, SoakReport])[] {
+  const folder = ifPossible(() => SoakFolder.open(path));
+  const report = folder && readSummary(folder);
+  return folder && report ? [[folder, report]] : [];
+}
+
+function sinceOf({ path, record: { startedAt, versions } }: SoakFolder): KnownSince {
+  const { commit } = versions;
+  return { soak: basename(path), startedAt, ...(commit === undefined ? {} : { commit }) };
+}

@@ -1,0 +1,26 @@
+import type { Scalar } from '../../settings/scalar.ts';
+import type { SeedResult } from '../folder/results-log.ts';
+
+/** Below 100%, so that a soak in which no seed passed can never be valid. */
+export const MAX_UNKNOWN: Scalar<number> = {
+  expected: 'a percentage below 100%, such as 0.1%',
+  parse: (text) => (/^\d{1,2}(\.\d{1,4})?%$/.test(text) ? Number.parseFloat(text) : undefined),
+};
+
+/** Inconclusive seeds compared with the limit of `--max-unknown`. */
+export interface Tolerance {
+  /** The limit, as a percentage of the finished seeds. */
+  readonly percent: number;
+  /** Number of inconclusive seeds that the limit allows. */
+  readonly allowed: number;
+  /** Every seed whose outcome is `unknown`. Harness errors are never tolerated. */
+  readonly seeds: readonly string[];
+  readonly exceeded: boolean;
+}
+
+export function toleranceOf(results: readonly SeedResult[], percent: number): Tolerance {
+  const seeds = results.filter(({ outcome }) => outcome === 'unknown').map(({ seed }) => seed);
+  // In parts per million, because 0.57 * 10_000 / 100 is below 57 in floating point.
+  const allowed = Math.floor((Math.round(percent * 10_000) * results.length) / 1_000_000);
+  return { percent, allowed, seeds, exceeded: seeds.length > allowed };
+}
