@@ -21,6 +21,7 @@ test.each([
   ['false', false, 'unknown', /^the rule must return .* but returned false; write: /],
   ['true', true, 'unknown', /but returned true/],
   ['operations instead of their indices', { cause: 'odd', ops: [READ] }, 'invalid', 'odd'],
+  ['an unknown harm', { cause: 'odd', harm: 'bad' }, 'unknown', /not one of 'lost data', /],
   ['a promise', Promise.resolve(), 'unknown', /^the rule must return/],
   ['no cause', { ops: [0] }, 'unknown', /^the rule must return/],
 ])('the verdict of a rule that returns %s', (_, returned, verdict, cause) => {

@@ -1,4 +1,5 @@
 import { groupBy } from '../../base/group-by.ts';
+import { HARMS } from '../../rules/harm.ts';
 import { variantOfText } from '../../rules/identity.ts';
 import {
   CHECKER_FAILED,
@@ -21,6 +22,7 @@ import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './asse
 import type { Breach, Rule } from './rule.ts';
 
 type History = readonly Op[];
+type Found = Breach & Required<Pick<Breach, 'ops'>>;
 
 /** Operations of a violation that its evidence shows. */
 const OPS_SHOWN = 6;
@@ -142,10 +144,7 @@ function applyRule(
   return history.length;
 }
 
-function evaluate(
-  rule: Rule,
-  history: History,
-): Required<Breach> | { readonly problem: string } | undefined {
+function evaluate(rule: Rule, history: History): Found | { readonly problem: string } | undefined {
   let found: unknown;
   try {
     // A copy, because a rule may sort it.
@@ -156,10 +155,18 @@ function evaluate(
   }
   if (found === undefined || found === null || found === '') return undefined;
   if (typeof found === 'string') return { cause: found, ops: [] };
-  const { cause, ops = [] } = found as { cause?: unknown; ops?: readonly (number | Op)[] };
+  const {
+    cause,
+    ops = [],
+    harm,
+  } = found as Pick<Breach, 'harm'> & { cause?: unknown; ops?: readonly (number | Op)[] };
   if (typeof cause === 'string') {
+    if (harm !== undefined && !HARMS.includes(harm)) {
+      const known = HARMS.map((one) => `'${one}'`).join(', ');
+      return { problem: `the rule found "${cause}", but its harm is not one of ${known}` };
+    }
     const indices = [ops].flat().map((op) => (typeof op === 'number' ? op : op?.index));
-    return { cause, ops: [...new Set(indices)].filter(Number.isInteger) };
+    return { cause, ops: [...new Set(indices)].filter(Number.isInteger), ...(harm && { harm }) };
   }
   // The rejection of an async rule would otherwise end the process.
   (found as { catch?(ignore: () => void): unknown }).catch?.(() => {});
@@ -185,7 +192,7 @@ function turningPoint(rule: Rule, history: History, cause: string): Op {
 function report(
   collector: CheckCollector,
   history: History,
-  { cause, ops }: Required<Breach>,
+  { cause, ops, harm }: Found,
   expected: string,
   role: string,
 ): void {
@@ -197,6 +204,7 @@ function report(
   collector.addInOrder(Math.max(...ends), {
     message: [cause],
     variant: cause,
+    ...(harm && { harm }),
     ops,
     evidence: { ...symptom(expected, cause), transactions },
   });

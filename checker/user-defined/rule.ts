@@ -1,3 +1,4 @@
+import type { Harm } from '../../rules/harm.ts';
 import type { Op } from '../history.ts';
 
 /** Violation of a rule. */
@@ -6,6 +7,11 @@ export interface Breach {
   readonly cause: string;
   /** `index` of each operation that shows the violation, the earliest first. */
   readonly ops?: readonly number[];
+  /**
+   * What the violation means for users; default `wrong answer`. `lost data` and `corrupt data` are
+   * never offered for `expected-findings`.
+   */
+  readonly harm?: Harm;
 }
 
 /** Examines the whole history, and returns a violation of the rule or undefined. */

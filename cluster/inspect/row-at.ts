@@ -1,4 +1,4 @@
-import { visibleValue } from '../mvcc/index.ts';
+import { existsAt } from '../mvcc/index.ts';
 import type { Key, Stored } from '../shared/key.ts';
 import { type TableInfo, visibleColumns } from '../tidb/index.ts';
 import { fromStored, valueText } from '../tidb/language.ts';
@@ -9,6 +9,8 @@ export interface ReplicaOfRow {
   readonly store: number;
   /** `amount=5, balance=7`, without columns that hold NULL; empty if there is no such row. */
   readonly row: string;
+  /** The transaction that wrote this version or deleted the row; absent if none did. */
+  readonly writer?: { readonly startTs: number; readonly commitTs: number };
 }
 
 /** A row as a read at `readTs` must see it, from the most up-to-date replicas, which must agree. */
@@ -29,8 +31,11 @@ export function rowAt(
   return replicas
     .filter((replica) => String(age(replica)) === String(newest))
     .map(({ store, engine }) => {
-      const stored = visibleValue(engine, key, readTs);
-      return { store, row: stored === undefined ? '' : rowText(table, [...key.values, ...stored]) };
+      const cursor = engine.writes(key, readTs);
+      const stored = existsAt(cursor) ? cursor.value() : undefined;
+      const row = stored === undefined ? '' : rowText(table, [...key.values, ...stored]);
+      if (!cursor.valid) return { store, row };
+      return { store, row, writer: { startTs: cursor.startTs, commitTs: cursor.commitTs } };
     });
 }
 

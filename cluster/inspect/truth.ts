@@ -6,7 +6,7 @@ import type { TidbShared } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
 import { CommitOrder, type Misorder } from './commit-order.ts';
 import { type HeldRegion, heldRows } from './held-rows.ts';
-import { rowAt } from './row-at.ts';
+import { type ReplicaOfRow, rowAt } from './row-at.ts';
 
 /** A table of the clients' database. */
 export interface TableShape {
@@ -15,6 +15,8 @@ export interface TableShape {
   /** Names of the key spaces of its indexes. */
   readonly indexes: readonly string[];
 }
+
+type StoredRow = Omit<ReplicaOfRow, 'store'> & { readonly store: string };
 
 /** The true outcome of transactions, which no client can see. */
 export interface Truth {
@@ -40,7 +42,7 @@ export interface Truth {
   /** A table of the clients' database as the stores hold it; see {@link heldRows}. */
   held(table: string): readonly HeldRegion[];
   /** A row at a timestamp, from the stores that have it; see {@link rowAt}. */
-  rowAt(key: Key, readTs: number): readonly { readonly store: string; readonly row: string }[];
+  rowAt(key: Key, readTs: number): readonly StoredRow[];
 }
 
 /** Reads the truth from the invariants' records and from the stores themselves. */
@@ -117,13 +119,13 @@ export class ClusterTruth implements Truth {
   held(table: string): readonly HeldRegion[] {
     return heldRows(this.stores, this.shared().schema.table('test', table), this.invariants.nameOf);
   }
-  rowAt(key: Key, readTs: number): { store: string; row: string }[] {
+  rowAt(key: Key, readTs: number): StoredRow[] {
     const table = this.shared()
       .schema.tablesOf('test')
       .find(({ name }) => name === key.space.name);
     // A user lock, or a row of another database or of a dropped table.
     if (table === undefined) return [];
     const replicas = rowAt(this.stores, table, key, readTs);
-    return replicas.map(({ store, row }) => ({ store: this.invariants.nameOf(store), row }));
+    return replicas.map((one) => ({ ...one, store: this.invariants.nameOf(one.store) }));
   }
 }

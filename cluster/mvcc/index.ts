@@ -131,7 +131,7 @@ export { batchRollback, commit, resolveLock } from './commit.ts';
 export { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 export { acquirePessimisticLock, pessimisticRollback } from './pessimistic-lock.ts';
 export { type PrewriteResult, prewrite } from './prewrite.ts';
-export { blockingLock, blocksRead, visibleValue } from './reader.ts';
+export { blockingLock, blocksRead, existsAt, visibleValue } from './reader.ts';
 export * from './records.ts';
 export type * from './request.ts';
 export type { Rules, TxnCommandResult } from './txn.ts';

@@ -1,25 +1,38 @@
-/** The rows that an operation of a user's case has read, and the operations that wrote them. */
-import { groupBy } from '../../../base/group-by.ts';
+/**
+ * The rows that an operation of a user's case has read, and the operations that wrote them. The
+ * writer is taken from the same MVCC record as the value, because a client's requests do not show
+ * whether or when it committed: with async commit, the commit records follow the response.
+ */
 import { involved } from '../../../checker/evidence-parts.ts';
 import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf } from '../../../cluster/inspect/sent-statements.ts';
-import { commitTsOf, isRow, keysOf, readTsOf } from '../../../cluster/inspect/store-requests.ts';
+import { isRow, keysOf, readTsOf, wasExecuted } from '../../../cluster/inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
+import { MAX_TS } from '../../../cluster/shared/timestamp.ts';
 import type { RowsAsRead } from '../../../reports/model/retraced.ts';
 import type { InvolvedTransaction } from '../../../rules/evidence.ts';
 import type { NamedTrace } from './recorder.ts';
+import { BEGINS } from './transaction-events.ts';
 
 /** The latest writes that are kept, so that memory does not grow with the run. */
 const WRITES_KEPT = 5000;
 /** Of the rows that were read, the latest written are shown, and the writers of the very latest. */
 const SHOWN = { rows: 8, writers: 3 };
 
+/** A prewrite, whose transaction may or may not have committed. */
 interface RowWrite {
   readonly key: Key;
+  readonly startTs: number;
+  readonly trace: NamedTrace;
+}
+
+interface Version {
+  readonly key: Key;
+  readonly row: string;
+  readonly startTs: number;
   readonly commitTs: number;
-  readonly writer: NamedTrace;
 }
 
 export interface DataRead {
@@ -33,28 +46,31 @@ export interface DataRead {
 export class LastWriters {
   private readonly writes: RowWrite[] = [];
 
-  add(writer: NamedTrace, truth: Truth): void {
-    const requests = writer.statements.flatMap((statement) => statement.requests);
-    const commitTs = requests.map((one) => commitTsOf(one, truth)).find(Boolean);
-    if (commitTs === undefined) return;
-    for (const key of requests.flatMap(changedRows)) this.writes.push({ key, commitTs, writer });
+  add(trace: NamedTrace): void {
+    for (const one of trace.statements.flatMap(({ requests }) => requests)) {
+      const { body } = one.request;
+      if (body.kind !== 'prewrite') continue;
+      for (const { key, op } of body.mutations)
+        if (isRow(key) && op !== 'lock') this.writes.push({ key, startTs: body.startTs, trace });
+    }
     if (this.writes.length > 2 * WRITES_KEPT) this.writes.splice(0, WRITES_KEPT);
   }
 
   /** Of its first read that saw the write of another operation; undefined if none did. */
   readBy(reader: NamedTrace, truth: Truth): DataRead | undefined {
-    for (const statement of reader.statements) {
-      const readTs = statement.requests.map(snapshotOf).find(Boolean);
-      const seen = readTs === undefined ? [] : this.visibleTo(statement, readTs);
-      if (readTs === undefined || seen.length === 0) continue;
-      const writers = [...new Set(seen.map(({ writer }) => writer))].slice(0, SHOWN.writers);
-      const rows = seen
+    for (const statement of lastAttemptOf(reader)) {
+      const versions = this.visibleTo(statement, truth);
+      if (versions.length === 0) continue;
+      const traces = new Map(this.writes.map(({ startTs, trace }) => [startTs, trace]));
+      const rows = versions
         .toSorted((a, b) => (a.key.encoded < b.key.encoded ? -1 : 1))
-        .map(({ key, writer }) => ({
+        .map(({ key, row, startTs }) => ({
           name: nameOfKey(key),
-          row: truth.rowAt(key, readTs)[0]?.row ?? '',
-          writer: writer.name,
+          row,
+          writer: traces.get(startTs)?.name ?? `the transaction with start_ts ${startTs}`,
         }));
+      const known = versions.flatMap(({ startTs }) => traces.get(startTs) ?? []);
+      const writers = [...new Set(known)].slice(0, SHOWN.writers);
       const transactions = writers.flatMap(({ op, name }) => {
         const own = rows.filter(({ writer }) => writer === name).map((row) => row.name);
         return op ? { ...involved(op, `had last written ${own.join(', ')}`), name } : [];
@@ -65,19 +81,28 @@ export class LastWriters {
     return undefined;
   }
 
-  /** The newest version of each row at that timestamp, the latest first. */
-  private visibleTo({ requests }: SentStatement, readTs: number): RowWrite[] {
-    const newestFirst = this.writes
-      .filter(({ key, commitTs }) => commitTs <= readTs && requests.some((one) => reads(one, key)))
-      .sort((a, b) => b.commitTs - a.commitTs);
-    const byRow = groupBy(newestFirst, ({ key }) => key.encoded);
-    return [...byRow.values()].map(([newest]) => newest).slice(0, SHOWN.rows);
+  /** The version of each row that a statement read, the latest written first. */
+  private visibleTo(statement: SentStatement, truth: Truth): Version[] {
+    const requests = statement.requests.filter(wasExecuted);
+    // After a write conflict, a locking statement reads again at a later timestamp.
+    const readTs = requests.map(snapshotOf).findLast(Boolean);
+    if (readTs === undefined || readTs === MAX_TS) return [];
+    const written = new Map(this.writes.map(({ key }) => [key.encoded, key]));
+    return [...written.values()]
+      .filter((key) => requests.some((one) => reads(one, key)))
+      .flatMap((key) => {
+        const [{ row = '', writer = undefined } = {}] = truth.rowAt(key, readTs);
+        return writer ? { key, row, ...writer } : [];
+      })
+      .sort((a, b) => b.commitTs - a.commitTs)
+      .slice(0, SHOWN.rows);
   }
 }
 
-function changedRows({ request: { body } }: StoreRequest): Key[] {
-  if (body.kind !== 'prewrite') return [];
-  return body.mutations.flatMap(({ key, op }) => (isRow(key) && op !== 'lock' ? key : []));
+/** An operation that was retried reports what its last transaction read. */
+function lastAttemptOf({ statements }: NamedTrace): readonly SentStatement[] {
+  const begin = statements.findLastIndex(({ sql }) => BEGINS.test(sql));
+  return statements.slice(Math.max(begin, 0));
 }
 
 /** A locking read sees the newest version at its for_update_ts. */

@@ -267,7 +267,7 @@ class Tracer {
       keyOperations,
     } = this.failure;
     const trace = this.recorder.completed(op, origin);
-    this.surroundings?.add(trace, this.cluster.truth);
+    this.surroundings?.add(trace);
     const [link] = evidence.wait ?? [];
     if (link === undefined) this.causes.completed(op, trace, this.recorder.hasSubject(trace));
     else if (

@@ -31,12 +31,12 @@ export class Surroundings {
     this.most = isSmall ? Number.POSITIVE_INFINITY : PRECEDING;
   }
 
-  add(trace: OperationTrace, truth: Truth): void {
+  add(trace: OperationTrace): void {
     const { op, statements } = trace;
     if (op === undefined || statements.length === 0) return;
     const named = { ...trace, name: `${op.f} #${op.index}` };
     // A commit may be visible before its own client has the response.
-    if (op.invokedAtUs <= this.atUs) this.writers.add(named, truth);
+    if (op.invokedAtUs <= this.atUs) this.writers.add(named);
     if (op.completedAtUs <= this.untilUs && this.traces.push(named) > this.most)
       this.traces.shift();
   }

@@ -31,7 +31,7 @@ import { type NamedTrace, readerOf } from './recorder.ts';
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;
 const TWO_PHASE = ' (two-phase commit)';
-const BEGINS = /^\s*(?:begin|start transaction)\b/i;
+export const BEGINS = /^\s*(?:begin|start transaction)\b/i;
 const ENDS = /^\s*(?:commit|rollback)\s*$/i;
 const ROUTINE = /^\s*(set|begin|start|rollback)\b/i;
 
