@@ -9,7 +9,6 @@ export type CommandName =
   | 'replay'
   | 'shrink'
   | 'check'
-  | 'mutants'
   | 'reproduce'
   | 'init'
   | 'list'
@@ -31,7 +30,6 @@ export type FlagDefinition =
   | ['auth', 'text', 'serve']
   | ['base', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['bisect', 'text', 'replay']
-  | ['blind', 'switch', 'mutants']
   | ['budget', 'duration', 'shrink']
   | ['bug', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
@@ -41,9 +39,8 @@ export type FlagDefinition =
   | ['concurrency', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['config', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
-      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
-      | 'list' | 'preflight' | 'quota']
-  | ['cpu', 'duration', 'mutants']
+      | 'replay' | 'shrink' | 'check' | 'reproduce' | 'list'
+      | 'preflight' | 'quota']
   | ['deterministic', 'switch', 'quota']
   | ['down-to', 'size', 'quota']
   | ['exclude-nemesis', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
@@ -65,11 +62,11 @@ export type FlagDefinition =
       | 'serve']
   | ['isolation', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['jobs', 'text', 'run' | 'soak' | 'soak merge' | 'shrink' | 'mutants'
-      | 'reproduce' | 'worker']
+  | ['jobs', 'text', 'run' | 'soak' | 'soak merge' | 'shrink' | 'reproduce'
+      | 'worker']
   | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
-      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
-      | 'preflight' | 'quota' | 'explain']
+      | 'replay' | 'shrink' | 'check' | 'reproduce' | 'preflight'
+      | 'quota' | 'explain']
   | ['keep-passing', 'switch', 'soak' | 'soak merge']
   | ['key-count', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
@@ -81,7 +78,6 @@ export type FlagDefinition =
   | ['log', 'switch', 'serve']
   | ['log', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
       | 'shrink' | 'preflight' | 'quota']
-  | ['markdown', 'text', 'mutants']
   | ['max-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['max-size', 'size', 'report']
   | ['max-store-down-time', 'duration', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
@@ -101,8 +97,8 @@ export type FlagDefinition =
       | 'serve']
   | ['night', 'switch', 'soak' | 'soak merge' | 'report']
   | ['no-config', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
-      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
-      | 'list' | 'preflight' | 'quota']
+      | 'replay' | 'shrink' | 'check' | 'reproduce' | 'list'
+      | 'preflight' | 'quota']
   | ['no-open', 'switch', 'report']
   | ['no-remedies', 'switch', 'quota']
   | ['no-shrink', 'switch', 'soak' | 'soak merge']
@@ -110,8 +106,8 @@ export type FlagDefinition =
   | ['one-phase-commit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['oom-action', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['out', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
-      | 'replay' | 'shrink' | 'check' | 'mutants' | 'reproduce'
-      | 'list' | 'preflight' | 'serve' | 'quota']
+      | 'replay' | 'shrink' | 'check' | 'reproduce' | 'list'
+      | 'preflight' | 'serve' | 'quota']
   | ['password', 'text', 'serve']
   | ['password-file', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
       | 'shrink' | 'reproduce' | 'preflight' | 'quota']
@@ -129,7 +125,7 @@ export type FlagDefinition =
   | ['queue', 'text', 'soak' | 'soak merge' | 'worker']
   | ['quick', 'switch', 'reproduce']
   | ['quiet', 'switch', 'run' | 'soak' | 'soak merge' | 'replay' | 'shrink'
-      | 'mutants' | 'reproduce' | 'worker' | 'preflight' | 'quota']
+      | 'reproduce' | 'worker' | 'preflight' | 'quota']
   | ['quota-probe', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['rate-limit-action', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
@@ -168,7 +164,7 @@ export type FlagDefinition =
       | 'shrink' | 'reproduce' | 'preflight' | 'serve' | 'quota']
   | ['tikv-replicas', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
-  | ['timeout', 'duration', 'soak' | 'soak merge' | 'mutants' | 'reproduce' | 'quota']
+  | ['timeout', 'duration', 'soak' | 'soak merge' | 'reproduce' | 'quota']
   | ['tmp-storage', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['tmp-storage-path', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'replay'
       | 'shrink' | 'preflight' | 'quota']

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { UNPACED } from '../commands/mutants/mutant-recipe.ts';
 import { drain } from '../runner/run/drain.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from '../testing/runs/run-in-memory.ts';
+import { UNPACED } from '../tools/mutants/mutant-recipe.ts';
 import { CASES, type CaseName } from './index.ts';
 
 /** The others have tests in their own folders. */

@@ -35,7 +35,6 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   merge: async () => (await import('./soak/report-soak.ts')).mergeCommand,
   shrink: async () => (await import('./shrink/shrink-command.ts')).shrinkCommand,
   check: async () => (await import('./check/check-command.ts')).checkCommand,
-  mutants: async () => (await import('./mutants/mutants-command.ts')).mutantsCommand,
   reproduce: async () => (await import('./reproduce/reproduce-command.ts')).reproduceCommand,
   worker: async () => (await import('./worker/worker-command.ts')).workerCommand,
   init: async () => (await import('./init/init-command.ts')).initCommand,

@@ -15,5 +15,3 @@ export type { ReplayAnswer } from '../runner/run/replay.ts';
 export type { SeedResult } from '../runner/soak/folder/results-log.ts';
 export type { SoakReport } from '../runner/soak/summary/soak-report.ts';
 export type { CheckReport } from './check/check-command.ts';
-export type { BlindReport } from './mutants/blind.ts';
-export type { MutantsReport } from './mutants/mutants-report.ts';

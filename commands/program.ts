@@ -16,7 +16,6 @@ import {
 } from './flags/setting-options.ts';
 import { withHelp } from './help/help.ts';
 import { withInitOptions } from './init/init-options.ts';
-import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withReportOptions } from './report/report-options.ts';
 import { withReproduceOptions } from './reproduce/reproduce-options.ts';
 import { withShrinkOptions } from './shrink/shrink-options.ts';
@@ -72,7 +71,6 @@ export function buildProgram(
     .addOption(tied);
   withOtherTarget(withShrinkOptions(add('shrink [run]')));
   withOut(withCheckOptions(add('check <files...>')));
-  withMutantsOptions(add('mutants [names...]'));
   withReproduceOptions(add('reproduce <issue>'));
   withInitOptions(add('init'));
   withOut(add('list [kind]'), '"out" and "target"')

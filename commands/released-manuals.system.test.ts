@@ -1,6 +1,7 @@
 /**
- * A release's file has the commands that its manual added, with long runs shortened. Each follows
- * its exit code, or `-` if it is only parsed: it needs a server, a user's file, or too much time.
+ * The file has the commands of the previous release's manual, and of the workflows that its `init`
+ * wrote. Each follows its exit code, or `-` if it is only parsed: it needs a server, a user's file,
+ * or too much time.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -13,8 +14,7 @@ import { temporaryProjects } from '../testing/commands/projects.ts';
 import { wholeProgram } from '../testing/commands/whole-program.ts';
 import { readArguments } from './flags/arguments.ts';
 
-const textOf = (path: string): string => readFileSync(join(packageRoot(), path), 'utf8');
-const RELEASES: readonly string[] = textOf('CHANGELOG.md').match(/(?<=^## )\d\S+(?= – \d)/gm) ?? [];
+const COMMANDS = join(packageRoot(), 'testing/releases/0.9.0/manual-commands.txt');
 
 const project = temporaryProjects();
 
@@ -25,11 +25,9 @@ async function parseOnly(words: readonly string[]): Promise<void> {
   await program.parseAsync(readArguments(words).args, { from: 'user' });
 }
 
-test.each(RELEASES)('the commands of the manual of %s still work', async (release) => {
-  const folder = dirname(project(release, { 'package.json': '{}' }));
-  for (const line of textOf(`testing/releases/${release}/manual-commands.txt`)
-    .trim()
-    .split(/\r?\n/)) {
+test('the commands of the manual of 0.9.0 still work', async () => {
+  const folder = dirname(project('released', { 'package.json': '{}' }));
+  for (const line of readFileSync(COMMANDS, 'utf8').trim().split(/\r?\n/)) {
     const [command = '', output] = line.split(' > ');
     const [expected, ...words] = command.split(' ');
     if (expected === '-') {

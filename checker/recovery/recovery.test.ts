@@ -3,7 +3,6 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { unjudgedSource } from '../../cases/shared/statements/recorded-session.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { fault } from '../../commands/mutants/mutant-recipe.ts';
 import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
@@ -13,6 +12,7 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { coverageOfResult } from '../../testing/runs/coverage-of-result.ts';
 import { type RunInMemory, runInMemory } from '../../testing/runs/run-in-memory.ts';
+import { fault } from '../../tools/mutants/mutant-recipe.ts';
 
 const SMALL: Settings = {
   preset: 'hot',

@@ -153,12 +153,6 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
         .join('\n'),
     ],
   },
-  mutants: {
-    summary: 'show that the checks detect the seeded defects',
-    common: ['blind', 'cpu', 'jobs'],
-    examples: ['mutants txn.isolationForgotten', 'mutants --blind'],
-    notes: ['The names are those of `wavetank list bugs`.'],
-  },
   completion: {
     summary: 'print a completion script for bash, zsh or fish',
     common: [],

@@ -14,7 +14,7 @@ const COMMON: CommandGroups = {
 const RARE: CommandGroups = {
   'Prepare faults and real servers': ['plan'],
   'Examine memory quotas': ['reproduce'],
-  'Other commands': ['check', 'worker', 'mutants', 'completion'],
+  'Other commands': ['check', 'worker', 'completion'],
 };
 
 const INTRODUCTION = `Usage: wavetank <command> [options]

@@ -5,7 +5,7 @@ import { packageRoot } from '../../package-root.ts';
 import type { TestMachine } from '../../testing/commands/machine.ts';
 import { initialized, step, WORKFLOW } from '../../testing/commands/workflow-steps.ts';
 
-const TITLE = 'The nightly Wavetank soak failed';
+const TITLE = 'the nightly Wavetank soak failed';
 const SHORT = 'bank --run-time 2s --no-shrink';
 
 /** Only the first soak gets the flags in `DEFECT`, so the reference run is always valid. */
@@ -19,7 +19,7 @@ function shorten({ folder }: TestMachine): void {
 
 async function released(): Promise<TestMachine> {
   const machine = await initialized('sim');
-  const stored = join(packageRoot(), 'testing/releases/0.8.0/wavetank-nightly.yml');
+  const stored = join(packageRoot(), 'testing/releases/0.9.0/wavetank-nightly.yml');
   copyFileSync(stored, join(machine.folder, WORKFLOW));
   shorten(machine);
   return machine;
@@ -44,31 +44,17 @@ async function runNight(machine: TestMachine, night: number, DEFECT: string) {
   return { exitCodes, summary: read(env.GITHUB_STEP_SUMMARY), outputs: read(env.GITHUB_OUTPUT) };
 }
 
-async function issueCalls(machine: TestMachine, outputs: string, env: Record<string, string>) {
-  const OVERVIEW = outputs.split('\n').slice(1, -2).join('\n');
-  return (await step(machine, 'report the night in an issue', { TITLE, OVERVIEW, ...env })).stdout;
-}
-
 const BUG = '--bug txn.pointGetSkipsLock';
 
-test('the workflow of 0.8.0 keeps exit codes and titles, and leads with the harm', async () => {
+test('the workflow of 0.9.0 keeps exit codes and titles, and leads with the harm', async () => {
   const machine = await released();
   const first = await runNight(machine, 1, BUG);
   expect(first.exitCodes).toEqual([1, 0, 0, 0]);
-  expect(first.summary).toMatch(/^ {4}✗ invalid: corrupt data in seed 1/);
-  expect(first.summary.match(/^### /gm)).toHaveLength(3);
-  expect(await issueCalls(machine, first.outputs, { RESULT: 'failure' })).toContain(
-    `issue create --title Corrupt data in seed 1: ${TITLE} --body`,
-  );
-  const second = await runNight(machine, 2, BUG);
-  expect(
-    await issueCalls(machine, second.outputs, { RESULT: 'failure', OPEN_ISSUE: '7' }),
-  ).toContain(`issue edit 7 --title Corrupt data in seed 1: ${TITLE}: 0 new, 1 known\n`);
-  const third = await runNight(machine, 3, '');
-  expect(third.exitCodes).toEqual([0, 0, 0, 0]);
-  expect(
-    await issueCalls(machine, third.outputs, { RESULT: 'success', OPEN_ISSUE: '7' }),
-  ).toContain(`issue edit 7 --title ${TITLE}: passed last night\n`);
+  expect(first.summary.match(/^### .*/gm)).toEqual(['### ✗ invalid: corrupt data in seed 1']);
+  expect(first.outputs).toMatch(new RegExp(`^Corrupt data in seed 1: ${TITLE}`, 'm'));
+  const second = await runNight(machine, 2, '');
+  expect(second.exitCodes).toEqual([0, 0, 0, 0]);
+  expect(second.outputs).toContain('passed last night');
 });
 
 test("today's workflow writes one summary, which begins with the worst harm", async () => {

@@ -7,7 +7,7 @@ import type { WorkerFlags } from './worker-options.ts';
 
 /**
  * `wavetank worker`: runs seeds from a queue until interrupted. Without `--queue` it is a child
- * process of `soak`, `mutants` or `reproduce`, and runs the tasks of its parent.
+ * process of `soak` or `reproduce`, and runs the tasks of its parent.
  */
 export async function workerCommand(flags: WorkerFlags): Promise<number> {
   const url = parseFlag('queue', REDIS_ADDRESS, flags.queue);

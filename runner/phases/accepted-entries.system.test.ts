@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import { optionsOf } from '../../commands/mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { expectedIn } from '../../reports/wording/expected.ts';
 import { followAdvice } from '../../testing/advice/accepted-entries.ts';
 import { QUICK_DEFECTS } from '../../testing/defects/defect-evidence.ts';
+import { optionsOf } from '../../tools/mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../../tools/mutants/mutant-recipes.ts';
 import { EXIT } from '../store/exit-code.ts';
 
 /** `npm run test:evidence` runs every recipe in full. */

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { type MutantRecipe, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import {
   DEFECT_EVIDENCE,
@@ -9,6 +7,8 @@ import {
 } from '../../testing/defects/defect-evidence.ts';
 import { reportInMemory, retracedInMemory } from '../../testing/runs/failure-in-memory.ts';
 import { checkScript } from '../../testing/samples/ledger-notation.ts';
+import { type MutantRecipe, optionsOf } from '../../tools/mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../../tools/mutants/mutant-recipes.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { optionsOfPlainSeed } from '../soak/plain-soak.ts';
 import { composeHeadline } from './compose-headline.ts';

@@ -24,12 +24,6 @@ export async function configuredTarget(
   );
 }
 
-/** For a command that has only the simulation. Throws a `UsageError`. */
-export async function rejectConfiguredTarget(flags: OutFlags): Promise<void> {
-  if ((await realTargetIn(flags)) === undefined) return;
-  throw refusal(flags, 'this command runs only on the simulated cluster: add --no-config');
-}
-
 async function realTargetIn({ config }: OutFlags): Promise<Settings | undefined> {
   const { settings } = await readConfig(config);
   return !targetOf(settings).isSimulated ? settings : undefined;

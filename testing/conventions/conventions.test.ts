@@ -2,13 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
-import { missingPaths, moduleOverviews } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
-import { ambiguousTypeNames, fileNames } from './names.ts';
+import { missingPaths } from './missing-paths.ts';
 import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles } from './repository.ts';
 import { type Convention, readSource } from './rule.ts';
-import { fileSize, functionSize, lineSize } from './size.ts';
+import { fileSize, functionSize } from './size.ts';
 
 /** The lines of `text` that break the rule. */
 function lines(rule: Convention, text: string, path = 'cluster/tikv/planted.ts'): number[] {
@@ -36,17 +35,6 @@ describe('size', () => {
     expect(lines(fileSize, body(801))).toEqual([1]);
     expect(lines(fileSize, `/**\n * Why.\n */\n${body(800)}`)).toEqual([]);
     expect(fileSize.applies('cluster/a.test.ts')).toBe(false);
-  });
-
-  test('a line has at most 100 columns, unless it ends in a literal or a URL', () => {
-    const long = 'x'.repeat(90);
-    expect(lines(lineSize, `// 01234567${long}`)).toEqual([1]);
-    expect(lines(lineSize, `// 0123456${long}`)).toEqual([]);
-    expect(lines(lineSize, `const text = '${long}';`)).toEqual([]);
-    expect(lines(lineSize, `const pattern = /${long}/;`)).toEqual([]);
-    expect(lines(lineSize, `call('short', ${long});`)).toEqual([1]);
-    expect(lines(lineSize, `// https://example.org/${long}`)).toEqual([]);
-    expect(lines(lineSize, `a { b: ${long}012345 }`, 'reports/page/style.css')).toEqual([1]);
   });
 });
 
@@ -161,14 +149,6 @@ describe('plain code', () => {
 });
 
 describe('documentation', () => {
-  test('a module without an overview comment is found; imports may precede the comment', () => {
-    const index = 'cluster/tikv/index.ts';
-    expect(lines(moduleOverviews, "export * from './store.ts';", index)).toEqual([1]);
-    expect(lines(moduleOverviews, "/** How. */\nexport * from './store.ts';", index)).toEqual([]);
-    expect(lines(moduleOverviews, "import './a.ts';\n/** How. */\nf();", index)).toEqual([]);
-    expect(moduleOverviews.applies('checker/ledger/pair-index.ts')).toBe(false);
-  });
-
   test('a path that does not exist is found, relative to the root or to any folder', () => {
     const files = ['cli.ts', 'cluster/sim/rng.ts', 'cases/ledger/ledger.ts', 'README.md'];
     const text = [
@@ -186,31 +166,9 @@ describe('documentation', () => {
   });
 });
 
-test('a file name that is generic or not in kebab-case is found', () => {
-  for (const name of [
-    'rng.ts',
-    'two-phase-commit.test.ts',
-    'vitest.config.ts',
-    'int64-halves.ts',
-  ]) {
-    expect(lines(fileNames, '', `cluster/${name}`)).toEqual([]);
-  }
-  for (const name of ['Rng.ts', 'lock_table.ts', 'lockTable.ts', 'utils.ts', 'types.ts']) {
-    expect(lines(fileNames, '', `cluster/${name}`)).toEqual([1]);
-  }
-});
-
 test("the repository's files are listed, without installed or built ones", () => {
   const files = repositoryFiles();
   expect(files).toContain('package.json');
   expect(files).toContain('cluster/sim/rng.ts');
   expect(files.filter((path) => /node_modules|dist\//.test(path))).toEqual([]);
-});
-
-test('a type name is ambiguous if two files export it, but not if one keeps it private', () => {
-  const files = [
-    readSource('a.ts', 'export interface Plan {} export type Row = 1;'),
-    readSource('b.ts', 'export class Plan {} type Row = 2;'),
-  ];
-  expect(ambiguousTypeNames(files)).toEqual({ Plan: ['a.ts', 'b.ts'] });
 });

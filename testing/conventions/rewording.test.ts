@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import { optionsOf } from '../../commands/mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import { drawScene } from '../../reports/drawing/timeline-lanes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { renderCause } from '../../rules/render.ts';
 import { failuresIn, findFailure, headlineCheck } from '../../runner/run/failed-check.ts';
 import { signaturesOf } from '../../runner/store/json-fields.ts';
+import { optionsOf } from '../../tools/mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../../tools/mutants/mutant-recipes.ts';
 import { QUICK_DEFECTS } from '../defects/defect-evidence.ts';
 import { reportInMemory } from '../runs/failure-in-memory.ts';
 import { invalid } from '../samples/check-results.ts';

@@ -11,7 +11,6 @@ import {
 
 const FUNCTION_LINES = 70;
 const FILE_LINES = 800;
-const LINE_COLUMNS = 100;
 
 /** A function fits on a screen. The callback of `describe` is a heading, not a function. */
 export const functionSize: Convention = {
@@ -44,38 +43,6 @@ export const fileSize: Convention = {
     return [{ path: source.path, line: 1, message: `a file of ${lines} lines` }];
   },
 };
-
-/**
- * Two files fit side by side. Unbreakable text may exceed the limit: a URL, or a string or regular
- * expression that starts before it.
- */
-export const lineSize: Convention = {
-  title: `no line is longer than ${LINE_COLUMNS} columns, unless it ends in a literal or a URL`,
-  applies: (path) => isCode(path) || path.endsWith('.css'),
-  check(source) {
-    const found: Offence[] = [];
-    let start = 0;
-    for (const [index, line] of source.text.split('\n').entries()) {
-      const columns = [...line].length;
-      const limit = start + LINE_COLUMNS;
-      const long = columns > LINE_COLUMNS && !line.includes('https://');
-      if (long && !isInLiteral(source, limit)) {
-        found.push({ path: source.path, line: index + 1, message: `a line of ${columns} columns` });
-      }
-      start += line.length + 1;
-    }
-    return found;
-  },
-};
-
-function isInLiteral(source: RepositoryFile, position: number): boolean {
-  return nodes(source).some((node) => {
-    const text = ts.isStringLiteral(node) || ts.isNoSubstitutionTemplateLiteral(node);
-    if (!text && !ts.isTemplateExpression(node) && !ts.isRegularExpressionLiteral(node))
-      return false;
-    return node.getStart(source.tree) < position && position <= node.end;
-  });
-}
 
 function lineOf(source: RepositoryFile, position: number): number {
   return source.tree.getLineAndCharacterOfPosition(position).line;

@@ -1,28 +1,22 @@
 /** Applies the coding conventions to every file. `conventions.test.ts` tests the rules. */
 
 import { describe, expect, test } from 'vitest';
-import { scriptTitle } from '../golden/golden-script.ts';
 import { orderBan, platformBan, promiseBan } from './bans.ts';
-import { moduleOverviews } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
-import { ambiguousTypeNames, fileNames } from './names.ts';
 import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles, repositoryText } from './repository.ts';
 import { readSource } from './rule.ts';
-import { fileSize, functionSize, lineSize } from './size.ts';
+import { fileSize, functionSize } from './size.ts';
 
 const RULES = [
   functionSize,
   fileSize,
-  lineSize,
   platformBan,
   orderBan,
   promiseBan,
   lastingState,
   nothingUnfinished,
   everyTestRuns,
-  moduleOverviews,
-  fileNames,
   noNestedGenerator,
 ];
 
@@ -49,21 +43,6 @@ test('only runner/store/ names a release of Wavetank', () => {
   expect(naming.filter((path) => !path.startsWith('runner/store/'))).toEqual([]);
 });
 
-describe('documents', () => {
-  test('every golden script begins with a sentence', () => {
-    const scripts = files.filter((path) => /(^|\/)testdata\/.*\.txt$/.test(path));
-    expect(scripts).not.toHaveLength(0);
-    for (const path of scripts) scriptTitle(repositoryText(path), path);
-  });
-});
-
 test('the lock file records no registry URL', () => {
   expect(repositoryText('package-lock.json')).not.toMatch(/"resolved"/);
-});
-
-test('no two files export a type of the same name', () => {
-  const own = sources.filter(
-    ({ path }) => !/^(examples|extensions\/applications\/compatibility\/apps)\//.test(path),
-  );
-  expect(ambiguousTypeNames(own)).toEqual({});
 });

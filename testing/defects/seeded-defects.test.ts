@@ -57,7 +57,7 @@ interface Detection {
   readonly check: string;
 }
 
-/** Other defects are covered by the tests of their modules, and all by `wavetank mutants`. */
+/** Other defects are covered by the tests of their modules, and all by `npm run mutants`. */
 const DETECTIONS: Readonly<Partial<Record<BugName, Detection>>> = {
   'txn.lockRecordDropped': { settings: HOT, seed: '1', check: 'cluster.invariants' },
   'client.undeterminedAsFail': {

@@ -1,13 +1,13 @@
 import type { Assertions } from '../../cluster/checks/assertions.ts';
 import { Invariants } from '../../cluster/checks/events/invariants.ts';
-import { type MutantRecipe, nameOf, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import { RUN_INVARIANTS } from '../../rules/catalogue/run.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { simulatedPhases } from '../../runner/simulation/simulated-phases.ts';
+import { type MutantRecipe, nameOf, optionsOf } from '../mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../mutants/mutant-recipes.ts';
 import type { Figures } from './figures.ts';
 
 const PANIC = 'servers.stayed-up';

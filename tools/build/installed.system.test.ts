@@ -82,7 +82,6 @@ const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   ['check RUN', 1, '✗ invalid'],
   [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
   ['soak merge NIGHT --out=merged', 1, /report: merged\/soak\/\S+report\.html/],
-  ['mutants raft.pre-vote-bumps-term --jobs=1', 0, 'killed'],
   ['quota query.sql --from=1KB --quiet', 0, /cancelled.*report: \S+report\.html/s],
   ['explain tidb.log', 0, 'quota'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],

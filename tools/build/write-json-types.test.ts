@@ -25,8 +25,3 @@ test('they keep their comments and literal values', () => {
   expect(text).toContain("type VerdictKind = 'valid' | 'unknown' | 'invalid';");
   expect(text).toContain('/** The worst verdict of all checks. */');
 });
-
-test('a type that was merged or renamed keeps its released name', () => {
-  expect(text).toContain('export type Anomaly = FailedCheck;');
-  expect(text).toContain('export type BlindFinding = FoundDefect;');
-});

@@ -10,9 +10,6 @@ import { fillTables } from './tables.ts';
 const ALL = pages();
 const INDEX = 'docs/README.md';
 
-/** Pages that a released version names in its output. Each holds only a link to the new place. */
-const MOVED = ['docs/generated-sql.md'];
-
 describe('the manual', () => {
   test.each(ALL)('$name has up-to-date tables and example files', ({ text }) => {
     expect(
@@ -25,7 +22,7 @@ describe('the manual', () => {
     expect(linksOf(readPage('README.md').text)).toContain(INDEX);
     const linked = linksOf(readPage(INDEX).text).map((link) => `docs/${link}`);
     const names = ALL.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
-    expect(names.filter((name) => name !== INDEX && !linked.includes(name))).toEqual(MOVED);
+    expect(names.filter((name) => name !== INDEX && !linked.includes(name))).toEqual([]);
   });
 
   test.each(allMarkdown())('every internal link of $name resolves', ({ path, text }) => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { missingPaths } from '../../testing/conventions/documentation.ts';
+import { missingPaths } from '../../testing/conventions/missing-paths.ts';
 import { repositoryFiles, repositoryText } from '../../testing/conventions/repository.ts';
 import { readSource } from '../../testing/conventions/rule.ts';
 

@@ -20,8 +20,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { withSection } from '../../commands/mutants/page-sections.ts';
 import { packageRoot } from '../../package-root.ts';
+import { withSection } from '../../tools/mutants/page-sections.ts';
 import { Checkout } from './checkout.ts';
 import { CommitResults } from './commit-results.ts';
 import { inSampleOrder } from './mutants.ts';
@@ -50,7 +50,7 @@ const program = new Command('npm run mutation --')
   .option('--sample <name>', 'selects the mutants', '1')
   .option('--count <n>', 'mutants that change behaviour', positiveInteger, 60)
   .option('--cpu <seconds>', 'CPU time of the soak for each mutant', positiveInteger, 60)
-  .option('--markdown <file>', 'also write the result into this page of `wavetank mutants`')
+  .option('--markdown <file>', 'also write the result into this page of `npm run mutants`')
   .parse();
 const { sample, count, cpu, markdown } = program.opts<Flags>();
 const [revisions = []]: string[][] = program.processedArgs;

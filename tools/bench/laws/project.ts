@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { parse } from 'shell-quote';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
-import { type MutantRecipe, optionsOf } from '../../../commands/mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../../../commands/mutants/mutant-recipes.ts';
 import { entryLines } from '../../../reports/wording/expected.ts';
 import { replayCommand } from '../../../runner/settings/replay-command.ts';
 import { writePlan } from '../../../runner/settings/write-yaml.ts';
 import { SOAK_FILES } from '../../../runner/soak/folder/soak-folder.ts';
 import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { type CommandExit, programIn } from '../../../testing/commands/in-process.ts';
+import { type MutantRecipe, optionsOf } from '../../mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../../mutants/mutant-recipes.ts';
 
 /** Longer recipes would take most of the time, and add no other kind of result. */
 const LONGEST_RECIPE_US = 10 * SECOND_US;

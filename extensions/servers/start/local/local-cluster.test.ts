@@ -114,7 +114,6 @@ describe('the binaries', () => {
     ['local', 'soak bank', 'tiup install pd:v7.5.1'],
     ['local', 'reproduce 32624', 'tiup install tidb:v7.5.1'],
     ['local', 'quota query.sql', 'tiup install tidb:v7.5.1'],
-    ['local', 'mutants', 'add --no-config'],
     ['mysql://root@127.0.0.1:1', 'soak bank', 'add --target=mysql://root@127.0.0.1:1'],
   ])(
     'with "target: %s" in the configuration, %s does not simulate',

@@ -11,7 +11,7 @@ import { EXIT } from '../../runner/store/exit-code.ts';
 import { MUTANT_RECIPES } from './mutant-recipes.ts';
 import { isProved, type MutantResult } from './mutants.ts';
 
-/** Output of `wavetank mutants --json`: the kill matrix. */
+/** Output of `npm run mutants -- --json`: the kill matrix. */
 export interface MutantsReport {
   /** Name and version of this format. */
   readonly schema: 'wavetank.mutants/1';

@@ -48,7 +48,7 @@ export interface FoundDefect {
   readonly cpuSeconds: number;
 }
 
-/** Output of `wavetank mutants --blind --json`. */
+/** Output of `npm run mutants -- --blind --json`. */
 export interface BlindReport {
   readonly schema: 'wavetank.blind/1';
   readonly versions: Versions;

@@ -1,16 +1,4 @@
-import ts from 'typescript';
-import type { Convention, Offence, RepositoryFile } from './rule.ts';
-
-/** A module's index opens with a comment that explains its design and what it leaves out. */
-export const moduleOverviews: Convention = {
-  title: 'the index of every module opens with an overview comment',
-  applies: (path) => /^(cluster|cases|nemesis|checker)\/(.*\/)?index\.ts$/.test(path),
-  check({ path, text, tree }) {
-    const first = tree.statements.find((statement) => !ts.isImportDeclaration(statement));
-    const overview = [text, first?.getFullText() ?? ''].some((part) => /^\s*\/\*\*/.test(part));
-    return overview ? [] : [{ path, line: 1, message: 'no overview comment at the top' }];
-  },
-};
+import type { Offence, RepositoryFile } from './rule.ts';
 
 const SOME_SOURCE = /^(?:\.\/)?(?:[\w.-]+\/)*[\w.-]*\.(?:tsx?|cjs|mjs)$/;
 const GENERATED = new Set(['dist', 'store', 'node_modules']);

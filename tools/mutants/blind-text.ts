@@ -31,7 +31,7 @@ export function renderBlindText(report: BlindReport): string {
 /** The result as the text of a section of the seeded-defects page. */
 export function blindMarkdown(report: BlindReport): string {
   const [all = '', half = '', median = ''] = figures(report);
-  return `\`wavetank mutants --blind\` runs an ordinary soak, without the recipes. The checks were written with these defects in mind, so
+  return `\`npm run mutants -- --blind\` runs an ordinary soak, without the recipes. The checks were written with these defects in mind, so
 expect a lower rate for new ones. Measured with wavetank ${report.versions.wavetank}.
 
 | figure | |

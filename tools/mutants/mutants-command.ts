@@ -1,16 +1,14 @@
-/**
- * `wavetank mutants` tests the checks themselves. A *mutant* is the simulated cluster with one
- * seeded defect, and its *recipe* gives the settings and seeds of a run that should detect that
- * defect. `blind.ts` measures how many defects a soak finds without the recipes.
- */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import { rejectConfiguredTarget } from '../../runner/request/configured-target.ts';
-import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
-import { outOf } from '../../runner/request/resolve.ts';
+import { Interrupt } from '../../commands/shared/interrupt.ts';
+import { LongWork } from '../../commands/shared/long-work.ts';
+import { printResult, sayFor } from '../../commands/shared/output.ts';
+import { builtFile } from '../../package-root.ts';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import { parseJobs, type Texts, wallMs } from '../../runner/request/parse-flags.ts';
 import { readText } from '../../runner/settings/read-text.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -18,33 +16,35 @@ import { newFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
-import { Interrupt } from '../shared/interrupt.ts';
-import { LongWork } from '../shared/long-work.ts';
-import { printResult, sayFor } from '../shared/output.ts';
 import { type BlindReport, searchBlindly } from './blind.ts';
 import { blindMarkdown, renderBlindText } from './blind-text.ts';
 import type { MutantRecipe } from './mutant-recipe.ts';
 import { MUTANT_RECIPES, NEVER_ALONE, WITHOUT_RECIPE } from './mutant-recipes.ts';
 import { isProved, type MutantResult, runMutants } from './mutants.ts';
 import { renderMutantsMarkdown } from './mutants-markdown.ts';
-import { MUTANTS_DEFAULTS, type MutantsFlags } from './mutants-options.ts';
 import { composeMutantsReport } from './mutants-report.ts';
 import { mutantCells, renderMutantsText } from './mutants-text.ts';
 import { keepingSections, withSection } from './page-sections.ts';
 
-/** `wavetank mutants`: every seeded defect must be detected, and every control must pass. */
+export type MutantsFlags = OutputFlags &
+  Texts<'jobs' | 'timeout' | 'cpu' | 'markdown'> & { readonly out: string; readonly blind?: true };
+
+export const MUTANTS_DEFAULTS = { jobs: 2, timeoutMs: 10 * 60 * 1000, cpuSeconds: 60 } as const;
+
+const WORKER = ownProgram(builtFile('cli.js'));
+
+/** Every seeded defect must be detected, and every control must pass. */
 export async function mutantsCommand(
   names: readonly string[],
   flags: MutantsFlags,
 ): Promise<number> {
-  await rejectConfiguredTarget(flags);
   if (flags.blind === true) return blindCommand(names, flags);
   const recipes = chosen(names);
   // Naming a defect means that the user wants its report.
   const keep = names.length > 0;
   const jobs = parseJobs(flags) ?? MUTANTS_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? MUTANTS_DEFAULTS.timeoutMs;
-  const folder = newFolder(join(await outOf(flags), 'mutants'), '', new Date().toISOString());
+  const folder = newFolder(join(flags.out, 'mutants'), '', new Date().toISOString());
   const startedMs = performance.now();
   let ended = 0;
   const work = new LongWork(flags, () => ({
@@ -61,7 +61,7 @@ export async function mutantsCommand(
     folder,
     keep,
     timeoutMs,
-    program: ownProgram(),
+    program: WORKER,
     stop,
     done: (result) => {
       ended++;
@@ -107,7 +107,7 @@ function writeMarkdown(file: string, report: Parameters<typeof renderMutantsMark
 }
 
 /**
- * `wavetank mutants --blind`: which defects does an ordinary soak find? An undetected defect does
+ * `npm run mutants -- --blind`: which defects does an ordinary soak find? An undetected defect does
  * not fail the command; a false alarm does.
  */
 async function blindCommand(names: readonly string[], flags: MutantsFlags): Promise<number> {
@@ -120,7 +120,7 @@ async function blindCommand(names: readonly string[], flags: MutantsFlags): Prom
   const result = await searchBlindly({
     defects,
     jobs,
-    program: ownProgram(),
+    program: WORKER,
     stop: stop.signal,
     cpuSeconds: cpuMs === undefined ? MUTANTS_DEFAULTS.cpuSeconds : cpuMs / 1000,
     say: sayFor(flags),
