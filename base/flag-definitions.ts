@@ -131,6 +131,7 @@ export type FlagDefinition =
   | ['rate-limit-action', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['read-lock', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
+  | ['require', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['resume', 'text', 'soak' | 'soak merge']
   | ['rounds', 'text', 'quota']
   | ['run-time', 'duration', 'run' | 'plan' | 'reproduce' | 'preflight' | 'export'

@@ -1,5 +1,6 @@
 import type { Component } from './evidence.ts';
 import type { Harm } from './harm.ts';
+import type { SituationName } from './situations.ts';
 
 /**
  * When a rule is evaluated: at the `event` that could violate it, on the `state` of the nodes
@@ -16,8 +17,8 @@ export interface RuleDeclaration {
   readonly text: string;
   /** Singular noun for one case, which counts as examined only if it could have failed. */
   readonly unit: string;
-  /** What a result calls not checked if no case was examined. Every check has it. */
-  readonly subject?: string;
+  /** The situation that did not arise if no case was examined. Every check has it. */
+  readonly subject?: SituationName;
   /** What its violation means for users. A violation can state another, if it knows more. */
   readonly harm: Harm;
   /** The variants that do another harm. */

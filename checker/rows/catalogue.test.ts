@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { describeChecks } from '../../reports/summary/result-rows.ts';
+import { rowsOfChecks } from '../../reports/summary/result-rows.ts';
 import { checkOf, isRuleId } from '../../rules/catalogue/index.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
 import type { Op } from '../history.ts';
@@ -70,7 +70,7 @@ describe.each(RUN_CHECKS.map((check) => [check.name, check] as const))('%s', (_,
 
 test('a row that cannot be written says so, and the other rows remain', () => {
   const counters = { workload: { operations: 5 }, memory: {} };
-  expect(describeChecks({ counters, violations: {} }).rows).toMatchObject([
+  expect(rowsOfChecks({ counters, violations: {} })).toMatchObject([
     { name: 'workload', lines: ['5 operations'] },
     { name: 'memory', verdict: 'unknown' },
   ]);

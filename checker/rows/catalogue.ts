@@ -12,6 +12,7 @@ import type { ViolationIdentity } from '../../rules/identity.ts';
 import type { RuleDeclaration } from '../../rules/rule.ts';
 import { harmOfFinding } from '../contract/finding.ts';
 import { ERRORS } from './errors.ts';
+import { EVENTS } from './events.ts';
 import { FAULTS } from './faults.ts';
 import { MEMORY } from './memory.ts';
 import { MONEY } from './money.ts';
@@ -28,6 +29,7 @@ export const RUN_CHECKS: readonly RunCheck[] = [
   ERRORS,
   RECOVERY,
   PERFORMANCE,
+  EVENTS,
 ];
 
 /** The rules of both places, by id. */

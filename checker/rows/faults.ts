@@ -26,7 +26,7 @@ export const FAULTS: RunCheck<FaultCounters> = {
     text: 'every fault affected its target, unless another fault prevented it',
     unit: 'injection',
     skips: 'another fault prevented it, or PD had nothing to move',
-    subject: 'behaviour under faults',
+    subject: 'faults',
     harm: 'broken rule',
     component: 'unknown',
   },

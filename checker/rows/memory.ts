@@ -42,18 +42,25 @@ export const MEMORY: RunCheck<MemoryCounters> = {
     },
   }),
   describe(counters, verdicts) {
-    const { breaches, verification } = counters;
-    const gaps = verification?.total === 0 ? ['a verification that outgrows its quota'] : [];
+    const { breaches } = counters;
     const all = breaches.total === 0 ? 'no quota breach' : counted(breaches.total, 'quota breach');
     const panics = `${count(breaches.panicked)} ${verdicts.expectedPanics}`;
     const outcome = breaches.panicked === 0 ? `no session panic in ${all}` : `${all}; ${panics}`;
     // Without a breach there is no success to claim, and an expected panic is still a panic.
-    if (breaches.total === 0) return { row: withoutTick(verdictRow(verdicts, all, all)), gaps };
+    if (breaches.total === 0) return { row: withoutTick(verdictRow(verdicts, all, all)) };
     const stated = verdictRow(verdicts, outcome, all);
     const row = breaches.panicked === 0 ? stated : withoutTick(stated);
     const lines = [...row.lines, ...describeGrowth(counters)];
-    return { row: { ...row, lines, details: detailsOf(counters, verdicts) }, gaps };
+    return { row: { ...row, lines, details: detailsOf(counters, verdicts) } };
   },
+  situations: ({ breaches, verification }) => ({
+    'quota-breach': breaches.total,
+    spill: breaches.spilled + (breaches.cancelledAfterSpill ?? 0),
+    cancel: breaches.cancelled,
+    // A run without a panic has missed nothing, unless it requires one.
+    panic: breaches.panicked || undefined,
+    'verification-breach': verification?.total,
+  }),
   figures: ({ breaches }) => [
     shareOf(breaches, 'spilled', 'spilled'),
     { ...shareOf(breaches, 'cancelled', 'were cancelled'), worse: 'higher' },

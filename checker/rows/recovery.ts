@@ -28,18 +28,16 @@ export const RECOVERY: RunCheck<RecoveryCounts> = {
   }),
   describe({ recovered, collapsed, notChecked }, verdicts): Described {
     const decided = recovered + collapsed;
-    if (decided === 0) return { gaps: ['throughput after the faults'] };
+    if (decided === 0) return {};
     const figures = `the load recovered in ${count(recovered)} of ${counted(decided, 'comparison')}`;
     const details = [
       `the load was compared ${counted(decided + notChecked, 'time')} with that before the faults`,
       ...(notChecked > 0 ? [`${count(notChecked)} of these could not decide`] : []),
     ];
     const row = verdictRow(verdicts, 'throughput returned after the faults', figures);
-    return {
-      row: { ...row, details },
-      gaps: notChecked > 0 ? ['throughput after some of the faults'] : [],
-    };
+    return { row: { ...row, details } };
   },
+  situations: ({ recovered, collapsed }) => ({ recovery: recovered + collapsed }),
   // A collapse is compared as a failure.
   figures: () => [],
 };

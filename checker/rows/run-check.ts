@@ -5,7 +5,7 @@
  * whole run decides its rule, counts what it has seen, and writes the text of its row from those
  * counters. No code between the check and the report knows what the counters mean:
  *
- *     observe, judge, count ─▶ counters ─▶ added up over the seeds ─▶ describe ─▶ a row, and gaps
+ *     observe, judge, count ─▶ counters ─▶ added up over the seeds ─▶ describe ─▶ a row
  *
  * A row also shows the violations of the rules that name it, as `money` does for the ledger's rules
  * (`row-subject.ts`). `catalogue.ts` lists all rows.
@@ -15,6 +15,7 @@ import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type { RuleDeclaration } from '../../rules/rule.ts';
+import type { SituationCounts, SituationName } from '../../rules/situations.ts';
 import type { ErrorSummary } from '../causes/error-summary.ts';
 import type { CheckCollector } from '../check.ts';
 import type { VerdictKind } from '../checker.ts';
@@ -36,6 +37,8 @@ export interface RunCheck<Counted extends Counters = Counters> {
   start(): StartedCheck<Counted>;
   /** Gets the counters of one run, or their sums over a soak. */
   describe(counters: Counted, verdicts: RowVerdicts): Described;
+  /** How often its situations arose, from the same counters. Those with 0 are *not checked*. */
+  situations?(counters: Counted): SituationCounts;
   /** What to compare between two results, from the counters of one run. Default: each counter. */
   figures?(counters: Counted): Figure[];
 }
@@ -43,7 +46,7 @@ export interface RunCheck<Counted extends Counters = Counters> {
 export interface OwnRule extends Omit<RuleDeclaration, 'when' | 'check' | 'subject'> {
   /** The name of the check, such as `faults.took-effect`. */
   readonly id: string;
-  readonly subject: string;
+  readonly subject: SituationName;
 }
 
 export interface StartedCheck<Counted extends Counters> {
@@ -74,11 +77,20 @@ export interface RunFacts {
   readonly nemeses?: readonly string[] | undefined;
   /** Absent if the clients wait by design. */
   readonly downtime: readonly Downtime[] | undefined;
+  /** What happened to regions; absent on real servers. */
+  readonly regions?: RegionEvents | undefined;
   readonly breaches: readonly QuotaBreach[];
   readonly errors: ErrorSummary | undefined;
   readonly recovery: readonly RecoveryPeriod[];
   readonly measured: PerformanceSamples;
 }
+
+export type RegionEvents = {
+  readonly leaderTransfers: number;
+  readonly elections: number;
+  readonly splits: number;
+  readonly merges: number;
+};
 
 /** Samples of the performance of a run. */
 export interface PerformanceSamples {
@@ -105,8 +117,6 @@ export interface RowVerdicts {
 export interface Described {
   /** Absent if there is nothing to say. */
   readonly row?: Omit<ResultRow, 'name'> | undefined;
-  /** What it could not examine, each as a noun phrase. */
-  readonly gaps?: readonly string[];
 }
 
 /** A row below the verdict. The terminal, Markdown, JUnit and the page show the same. */

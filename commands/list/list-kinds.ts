@@ -6,6 +6,7 @@ export const LIST_KINDS = {
   faults: 'kinds of fault, with their keys in a plan',
   events: 'events that a fault of a plan can wait for',
   checks: 'the checks that decide a verdict, each with its rules',
+  situations: 'what a run can require, and reports as not checked',
   versions: 'simulated TiDB versions, for --tidb-version, and which of them panic',
   bugs: 'seeded defects, for --bug',
   points: 'fault points inside the simulated cluster',

@@ -22,7 +22,7 @@ test('a soak adds up its seeds, and names the checks that none of them exercised
       'money        ✓ conserved in 1,200 transfers',
       'memory       ✓ no session panic in 10 quota breaches',
       'faults       8 injected',
-      'not checked  d\n',
+      'not checked  own-rules (needs the case ./your-case.mjs)\n',
     ].join('\n'),
   );
   expect(githubNoteOfSoak(report).summary).toContain('- **money:** ✓ conserved in 1,200 transfers');

@@ -3,7 +3,7 @@
  * (`checker/rows/run-check.ts`). This file adds what concerns all checks.
  */
 import type { Counters } from '../../checker/counters.ts';
-import { declarationOf, RUN_CHECKS } from '../../checker/rows/catalogue.ts';
+import { RUN_CHECKS } from '../../checker/rows/catalogue.ts';
 import { isSubjectOf, type RowViolation } from '../../checker/rows/row-subject.ts';
 import type { Described, ResultRow, RunCheck } from '../../checker/rows/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
@@ -48,13 +48,11 @@ export interface Tested {
   readonly expectedPanics?: string | undefined;
 }
 
-/** The rows of the checks, and what those could not examine. */
-export function describeChecks(tested: Tested): { rows: ResultRow[]; gaps: string[] } {
-  const all = RUN_CHECKS.map((check) => ({ name: check.name, ...describe(check, tested) }));
-  return {
-    rows: all.flatMap(({ name, row }) => (row && !isEmpty(row) ? { name, ...row } : [])),
-    gaps: all.flatMap(({ gaps = [] }) => gaps),
-  };
+export function rowsOfChecks(tested: Tested): ResultRow[] {
+  return RUN_CHECKS.flatMap((check) => {
+    const { row } = describe(check, tested);
+    return row && !isEmpty(row) ? { name: check.name, ...row } : [];
+  });
 }
 
 function describe(check: RunCheck, tested: Tested): Described {
@@ -78,31 +76,4 @@ function isEmpty({ lines, details = [] }: Omit<ResultRow, 'name'>): boolean {
 export function rowWith(name: string, lines: readonly (string | false | undefined)[]): ResultRow[] {
   const said = lines.filter((line): line is string => Boolean(line));
   return said.length === 0 ? [] : [{ name, lines: said }];
-}
-
-/** Further gaps are only counted, and are named in the details. */
-const GAPS_NAMED = 4;
-
-/** Ends the row if it has such gaps. A page has a link in its place. */
-export const IN_THE_REPORT = ' in the report';
-
-/** @param unexercised the checks that had nothing to examine */
-export function notCheckedRow(
-  gaps: readonly (string | false | undefined)[],
-  unexercised: readonly string[],
-): ResultRow {
-  const subjects = unexercised.map((name) => declarationOf(name)?.subject ?? name);
-  const all = [...new Set([...gaps, ...subjects])].filter((gap): gap is string => Boolean(gap));
-  // Counting a single one would take as much room as naming it.
-  const named = all.length > GAPS_NAMED + 1 ? all.slice(0, GAPS_NAMED) : all;
-  const others = all.slice(named.length);
-  const more = others.length === 0 ? [] : [`and ${others.length} more${IN_THE_REPORT}`];
-  const details = [
-    ...(others.length === 0 ? [] : [`also not checked: ${others.join('; ')}`]),
-    ...(unexercised.length === 0
-      ? []
-      : [`checks that had nothing to examine: ${unexercised.join(', ')}`]),
-  ];
-  const line = [...named, ...more].join('; ') || 'nothing';
-  return { name: 'not checked', lines: [line], ...(details.length > 0 && { details }) };
 }

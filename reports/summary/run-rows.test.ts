@@ -55,7 +55,8 @@ test('six valid hours say in words what was shown, and what was not checked', ()
     '             it spilled 13 times, and was cancelled 19 times',
     'faults       63 injected; the longest downtime was 46 s, when PD was paused',
     'recovery     ✓ throughput returned after the faults',
-    "not checked  writes during a long outage; the server's memory limit",
+    'not checked  server-limit (needs --server-memory-limit=1MB);',
+    '             long-outage (needs --nemesis=kill_tikv_1node_5min --run-time=6m)',
   ]);
 });
 
@@ -137,16 +138,15 @@ test('one collapse decides the row of recovery', () => {
 
 test('a period that was not checked is no recovery', () => {
   const text = textOf([], { recovery: { recovered: 0, collapsed: 0, notChecked: 2 } });
-  expect(text).not.toContain('recovery');
-  expect(text).toContain('not checked  throughput after the faults');
+  expect(text).not.toMatch(/^recovery/m);
+  expect(text).toContain('not checked  recovery (needs');
 });
 
 test('of many gaps, the terminal counts the last ones and --verbose names them', () => {
-  const checks = ['order', 'overshoot', 'clean-cancel', 'no-leak', 'audit', 'tmp-storage'].map(
-    (name) => idle(`quota.${name}`),
-  );
-  expect(textOf(checks)).toContain('and 2 more in the report');
-  expect(textOf(checks, {}, true)).toContain('the limit on temporary files');
+  const names = 'order overshoot clean-cancel no-leak audit tmp-storage ends same-answer';
+  const checks = names.split(' ').map((name) => idle(`quota.${name}`));
+  expect(textOf(checks)).toMatch(/and\s+2\s+more\s+in\s+the\s+report/);
+  expect(textOf(checks, {}, true)).toContain('results-under-quota (query results');
 });
 
 test('an undecided check is named, unless a violated invariant has cut it short', () => {

@@ -1,4 +1,5 @@
 /** The rows of a run: those of its checks, and the remarks that only a single run has. */
+
 import { counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
@@ -9,7 +10,8 @@ import { growthLines, uncheckedLeaks } from '../wording/growth-lines.ts';
 import { wordingOf } from '../wording/target-wording.ts';
 import { isNotExercised } from './check-counts.ts';
 import { exceptionOf } from './result-counters.ts';
-import { describeChecks, notCheckedRow, rowWith, violationsByRow } from './result-rows.ts';
+import { rowsOfChecks, rowWith, violationsByRow } from './result-rows.ts';
+import { notCheckedRow } from './situations.ts';
 import { COMPLETE, hasEndedAtViolation } from './standing.ts';
 
 type Reported = Pick<RunReport, 'summary' | 'checks' | 'running' | 'remarks'>;
@@ -22,7 +24,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   const { summary, checks, running } = report;
   const { counters, violations = [] } = summary;
   if (counters === undefined) return [];
-  const { rows, gaps } = describeChecks({
+  const rows = rowsOfChecks({
     // No check is decided before the end.
     counters: running ? { ...counters, rows: {} } : counters,
     violations: violationsByRow([{ counters, violations }]),
@@ -45,10 +47,10 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   ];
   if (running) return soFar;
   const unexercised = checks.filter((check) => isNotExercised(check) && !check.isCutShort);
-  const notChecked = notCheckedRow(
-    [...gaps, uncheckedLeaks(checks), wordingOf(summary).gap],
-    unexercised.map(({ name }) => name),
-  );
+  const notChecked = notCheckedRow({ counters, unexercised: unexercised.map(({ name }) => name) }, [
+    wordingOf(summary).gap,
+    uncheckedLeaks(checks),
+  ]);
   return [...soFar, ...undecidedRows(checks), withRecoveryReason(notChecked, report)];
 }
 

@@ -10,7 +10,7 @@ export const HEALING_RULES = declareRules(
     'cluster.healing': {
       text: 'after the heal, PD ends its operators, repairs every region and balances the stores',
       unit: 'region',
-      subject: "PD's repairs after the faults",
+      subject: 'self-healing',
       ranksLast: true,
     },
     'cluster.healing.operators': {

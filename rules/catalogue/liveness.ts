@@ -7,7 +7,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.regions': {
       text: 'without faults, every region has a leader and accepts writes, and its replicas catch up',
       unit: 'region state',
-      subject: 'progress of regions',
+      subject: 'region-progress',
       skips: 'a fault was active',
     },
     'liveness.regions.leader': {
@@ -50,7 +50,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.pd': {
       text: 'without faults, PD has a leader, timestamps advance, operators end, and PD learns and repairs every region',
       unit: 'PD state',
-      subject: 'progress of PD',
+      subject: 'pd-progress',
       component: 'pd',
       skips: 'a fault was active',
     },
@@ -100,7 +100,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.transactions': {
       text: 'the locks of an abandoned transaction can be resolved, and garbage collection completes',
       unit: 'abandoned lock',
-      subject: 'abandoned locks',
+      subject: 'abandoned-locks',
       when: 'end',
       component: 'transaction',
     },

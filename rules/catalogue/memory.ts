@@ -7,14 +7,14 @@ export const QUOTA_RULES = declareRules(
     'quota.no-panic': {
       text: 'a memory quota ends a statement with an error, not with a panic or a lost session',
       unit: 'quota breach',
-      subject: 'panics at a quota breach',
+      subject: 'quota-breach',
       harm: 'crash',
       skips: 'it ended in the known panic, with --known-panic=expect',
     },
     'quota.order': {
       text: 'a statement is throttled, then spills to disk, and only then is cancelled',
       unit: 'quota breach',
-      subject: 'the order of throttle, spill and cancel',
+      subject: 'action-order',
     },
     'quota.order.no-action': {
       text: 'an action is in effect whenever a statement allocates above its quota',
@@ -36,19 +36,19 @@ export const QUOTA_RULES = declareRules(
       text: 'a statement at its quota runs the quota actions before it allocates again',
       when: 'event',
       unit: 'quota breach',
-      subject: 'growth beyond the quota',
+      subject: 'quota-overshoot',
     },
     'quota.clean-cancel': {
       text: 'a cancelled statement returns the right error and keeps its transaction open',
       skips: 'a fault explains how it ended',
       unit: 'cancellation',
-      subject: 'the session after a cancellation',
+      subject: 'cancelled-session',
     },
     'quota.no-leak': {
       text: 'a statement leaks no file or request, and spills only when an action requests it',
       skips: 'a fault stopped its server before its remains could be examined',
       unit: 'statement',
-      subject: 'files and requests that statements leak',
+      subject: 'statement-leaks',
       harm: 'leak',
     },
     'quota.no-leak.resources': {
@@ -63,7 +63,7 @@ export const QUOTA_RULES = declareRules(
     'quota.audit': {
       text: 'operators track exactly the memory that they hold, and it counts against the quota',
       unit: 'comparison',
-      subject: 'the accuracy of memory tracking',
+      subject: 'memory-tracking',
       when: 'event',
     },
     'quota.audit.held': {
@@ -101,17 +101,17 @@ export const QUOTA_RULES = declareRules(
     'quota.no-needless-cancel': {
       text: 'no statement is cancelled if spilling to disk could have saved it',
       unit: 'cancellation',
-      subject: 'needless cancellations',
+      subject: 'needless-cancel',
     },
     'quota.tmp-storage': {
       text: 'a statement stops writing temporary files once the node reaches tmp-storage-quota',
       unit: 'disk quota breach',
-      subject: 'the limit on temporary files',
+      subject: 'tmp-storage-limit',
     },
     'quota.server-limit': {
       text: 'a node above its memory limit cancels its largest sessions, one at a time',
       unit: 'server limit breach',
-      subject: "the server's memory limit",
+      subject: 'server-limit',
     },
     'quota.server-limit.reaction': {
       text: 'a node above its memory limit kills a session within 1 s',
@@ -140,20 +140,20 @@ export const CLIENT_QUOTA_RULES = declareRules(
       text: 'a statement ends within its time limit, or at the latest after KILL',
       skips: 'a fault ended it, or it was killed while it may still have made progress',
       unit: 'execution',
-      subject: 'hangs under memory pressure',
+      subject: 'memory-hangs',
       harm: 'no progress',
     },
     'quota.same-answer': {
       text: 'a statement has the same result under every quota and plan, and one that fails changes nothing',
       unit: 'result',
-      subject: 'query results under a quota',
+      subject: 'results-under-quota',
       harm: 'wrong answer',
     },
     'quota.enforced': {
       text: 'a statement that grows far beyond its quota is cancelled, and tracks what it holds',
       skips: 'the server did not report its peak, or throttling allowed it',
       unit: 'result',
-      subject: 'growth beyond the quota',
+      subject: 'quota-overshoot',
     },
     'quota.no-leak.files': {
       text: 'a statement leaves no temporary file behind',
@@ -168,13 +168,13 @@ export const CLIENT_QUOTA_RULES = declareRules(
     'memory.searched': {
       text: 'the search exceeded a quota, and did not end early',
       unit: 'quota breach',
-      subject: 'the search for memory defects',
+      subject: 'memory-search',
       skips: 'the statement failed without pressure, or a fault interrupted its preparation',
     },
     'quota.sweep-complete': {
       text: 'the sweep exceeded a quota, and did not end early',
       unit: 'quota breach',
-      subject: 'the sweep over quotas',
+      subject: 'quota-sweep',
     },
   },
 );

@@ -7,7 +7,7 @@ export const STATE_RULES = declareRules(
     'state.raft': {
       text: 'the Raft state of a peer is consistent, in memory and on disk',
       unit: 'peer state',
-      subject: "the peers' Raft state",
+      subject: 'raft-state',
     },
     'state.raft.disk': {
       text: 'the applied index lies within the log, and an idle peer has its term, vote and log on disk',
@@ -28,7 +28,7 @@ export const STATE_RULES = declareRules(
     'state.regions': {
       text: 'regions tile the key space, and their replicas agree',
       unit: 'region state',
-      subject: 'the agreement of replicas',
+      subject: 'replica-agreement',
       component: 'region',
     },
     'state.regions.ranges': {
@@ -70,7 +70,7 @@ export const STATE_RULES = declareRules(
     'state.pd': {
       text: "PD's members agree, and the leader's statistics match its regions",
       unit: 'PD state',
-      subject: "PD's state",
+      subject: 'pd-state',
       component: 'pd',
     },
     'state.pd.view': {
@@ -98,7 +98,7 @@ export const STATE_RULES = declareRules(
     'state.locks': {
       text: 'a statement of a pessimistic transaction holds the locks that its text and the stored rows require',
       unit: 'statement',
-      subject: 'the locks that statements hold',
+      subject: 'held-locks',
       component: 'sql',
       when: 'event',
       ranksLast: true,
@@ -120,7 +120,7 @@ export const STATE_RULES = declareRules(
     'state.transactions': {
       text: 'a TiDB node keeps nothing of a finished transaction',
       unit: 'node state',
-      subject: 'remains of finished transactions',
+      subject: 'finished-transactions',
       harm: 'leak',
       component: 'transaction',
     },

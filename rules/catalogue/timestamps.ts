@@ -7,7 +7,7 @@ export const TIMESTAMP_RULES = declareRules(
     'history.timestamps': {
       text: 'the history agrees with the start_ts and commit_ts of its transactions',
       unit: 'transaction',
-      subject: 'reads against commit timestamps',
+      subject: 'read-timestamps',
       skips: 'its timestamps are unknown, or the run ended before its concurrent transactions',
       ranksLast: true,
     },

@@ -7,14 +7,14 @@ export const PROGRESS_RULES = declareRules(
     'progress.after-heal': {
       text: 'every client succeeds again soon after the last fault is healed',
       unit: 'client',
-      subject: 'progress after the faults',
+      subject: 'progress',
       cutsRunShort: 'always',
       row: 'recovery',
     },
     'progress.each-operation': {
       text: 'each operation of a user-defined case succeeds at least once',
       unit: 'operation type',
-      subject: 'that each operation can succeed',
+      subject: 'each-operation',
       skips: 'it was attempted fewer than 10 times',
     },
   },
@@ -39,13 +39,13 @@ export const WORKLOAD_RULES = declareRules(
     'case.isolation': {
       text: 'the transactions show no anomaly that their isolation level forbids',
       unit: 'operation',
-      subject: 'transaction isolation',
+      subject: 'isolation',
       harmOfVariant: ANOMALY_HARMS,
     },
     'case.balances': {
       text: 'every read of all accounts sums to the same total',
       unit: 'operation',
-      subject: 'the total balance',
+      subject: 'total-balance',
       harm: 'corrupt data',
     },
     'case.linearizable': {
@@ -56,23 +56,23 @@ export const WORKLOAD_RULES = declareRules(
     'case.one-order': {
       text: 'all readers see the writes in the same order',
       unit: 'operation',
-      subject: 'the order of writes',
+      subject: 'write-order',
     },
     'case.never-back': {
       text: 'a read never returns an older value than an earlier read did',
       unit: 'operation',
-      subject: 'stale reads',
+      subject: 'stale-reads',
       harmOfVariant: ANOMALY_HARMS,
     },
     'case.in-order': {
       text: 'a client that sees a write also sees all earlier writes',
       unit: 'operation',
-      subject: 'the order of writes',
+      subject: 'write-order',
     },
     'case.own-rule': {
       text: 'the rule that a user-defined case states or selects holds',
       unit: 'operation',
-      subject: "the case's own rules",
+      subject: 'own-rules',
       harmOfVariant: ANOMALY_HARMS,
     },
   },

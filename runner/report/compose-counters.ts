@@ -1,12 +1,18 @@
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
+import { checkRule } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import type { Counters } from '../../checker/counters.ts';
 import { downtimeOf } from '../../checker/recovery/downtime.ts';
 import { LONGEST_THINK_US } from '../../checker/recovery/periods.ts';
-import type { RunFacts } from '../../checker/rows/run-check.ts';
+import type { RegionEvents, RunFacts } from '../../checker/rows/run-check.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
+import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { withVerdictCounts } from '../../reports/summary/result-counters.ts';
+import { countSituations, describeMissing } from '../../reports/summary/situations.ts';
+import type { SituationName } from '../../rules/situations.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { composeMeasurements } from './compose-measurements.ts';
@@ -17,7 +23,28 @@ export function composeCounters(
   options: RunOptions,
 ): Pick<PhasesResult, 'checks'> & { readonly counters: ResultCounters } {
   const { counters, checks } = result.catalogue.count(factsOf(result, options), result.checks);
-  return { checks, counters: withVerdictCounts(counters, checks) };
+  const all = options.required?.length
+    ? [...checks, checkRequired(options.required, counters, checks)]
+    : checks;
+  return { checks: all, counters: withVerdictCounts(counters, all) };
+}
+
+export function checkRequired(
+  required: readonly SituationName[],
+  counters: Counters,
+  checks: readonly CheckResult[],
+): CheckResult {
+  const namesOf = (some: readonly CheckResult[]): string[] => some.map(({ name }) => name);
+  const counts = countSituations({
+    counters,
+    exercised: namesOf(checks.filter(({ examined }) => examined > 0)),
+    unexercised: namesOf(checks.filter(isNotExercised)),
+  });
+  return checkRule('run.required', (collector) => {
+    const missing = required.filter((name) => !counts[name]);
+    if (missing.length > 0) collector.inconclusive(describeMissing(missing));
+    return required.length;
+  });
 }
 
 function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
@@ -36,6 +63,7 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
         ? options.nemeses.filter(findNemesis)
         : undefined,
     downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
+    regions: result.counters && regionEventsOf(result.counters),
     breaches,
     errors,
     recovery,
@@ -44,6 +72,15 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
       hasLedger ? loadedRows(ledgerOptions(options)) : 0,
     ),
   };
+}
+
+function regionEventsOf({
+  leaderTransfers,
+  elections,
+  splits,
+  merges,
+}: RegionEvents): RegionEvents {
+  return { leaderTransfers, elections, splits, merges };
 }
 
 /** Long pauses, heavy queries and an application's own retries would pass for downtime. */

@@ -8,6 +8,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { type Observer, UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
+import { composeCounters } from '../report/compose-counters.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -115,7 +116,8 @@ async function replayTrace(
   const history = new HistoryComparison(folder.path);
   const watch = { history, progress, stopping, files: files?.observer };
   const { hash, events, input, result } = await repeat(saved, watch);
-  const { reproduced, verdict, outcome } = recurrenceOf(original, result.checks);
+  const { checks } = composeCounters(result, saved.options);
+  const { reproduced, verdict, outcome } = recurrenceOf(original, checks);
   // A verdict that was recovered from a history has no hash.
   const hasDiverged = hash !== original.hash && original.hash !== '';
   const change =

@@ -37,6 +37,7 @@ import { checksIn, isRuleId, RULES } from '../../rules/catalogue/index.ts';
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { caseFor } from '../phases/case-for.ts';
+import { checkRequired } from '../report/compose-counters.ts';
 import { resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { drain } from './drain.ts';
@@ -108,6 +109,7 @@ function resultsOutsideRuns(): CheckResult[] {
     ...sweep.checks,
     contract.uptimeResult({ servers: 1 }),
     contract.alarmResult(1),
+    checkRequired(['spill'], {}, []),
   ];
 }
 

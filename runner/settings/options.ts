@@ -25,6 +25,7 @@ import {
 } from '../../nemesis/faults/targets.ts';
 import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { FaultPlan, NemesisMode } from '../../nemesis/plan/plan.ts';
+import type { SituationName } from '../../rules/situations.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
 import { changesSchema } from './dimensions.ts';
@@ -125,6 +126,8 @@ export interface RunOptions extends NamedEvidence {
   readonly tidbSwitches?: readonly string[];
   /** Signatures of violations that do not fail the run. */
   readonly expectedFindings?: readonly string[];
+  /** Situations without which the run is unknown. */
+  readonly required?: readonly SituationName[];
   /** The nodes of a target; absent: those of the simulated cluster. */
   readonly topology?: Topology;
   /** The processes of an application; absent for any other case. */
@@ -212,7 +215,7 @@ export function resolveOptions(
     profile,
     ...installed,
     bugs,
-    ...setAmong(['maxReplicas', 'expectedFindings'], settings),
+    ...setAmong(['maxReplicas', 'expectedFindings', 'required'], settings),
     scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
     caseOverrides: setAmong(settingsOfCase(caseName), {
       ...loadOfScale(caseName, merged),

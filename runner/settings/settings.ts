@@ -1,3 +1,4 @@
+import { formatCommand } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { SEARCHES } from '../../cases/memory/search-profile.ts';
@@ -7,6 +8,7 @@ import { TABLE_FEATURES } from '../../cases/shared/workload-table.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan/plan.ts';
 import { FINDING_KINDS } from '../../rules/identity.ts';
+import { SITUATION_NAMES, type SituationName } from '../../rules/situations.ts';
 import { isEntry } from '../signatures/entry.ts';
 import { ownAddress } from './address.ts';
 import { SWITCH_SETTING } from './dimensions.ts';
@@ -116,6 +118,13 @@ const SIGNATURES: Scalar<string> = {
   ...NAMES,
   expected: `a signature as a failed run prints it, which begins with its kind (${FINDING_KINDS.join(', ')}) or its rule, or ${KNOWN_DEFECTS}`,
   parse: (text) => (isEntry(text) || text === KNOWN_DEFECTS ? text : undefined),
+};
+
+const SITUATION: Scalar<SituationName> = {
+  expected: `a situation that ${formatCommand('list', ['situations'])} prints`,
+  placeholder: '<a,b,…>',
+  words: SITUATION_NAMES,
+  parse: (text) => SITUATION_NAMES.find((name) => name === text),
 };
 
 /** Key in the file, kind of value, help. The order is that of the help text. */
@@ -279,6 +288,13 @@ export const SETTINGS = {
       `failures that are shown, but do not fail a run: the signatures that a result prints, or ${KNOWN_DEFECTS}`,
     ),
     scalar: SIGNATURES,
+  },
+  required: {
+    ...many(
+      'require',
+      'situations that must arise, or else the result is unknown; see: wavetank list situations',
+    ),
+    scalar: SITUATION,
   },
   out: one('out', someText('a folder'), 'the results folder, for all runs and soaks', {
     value: '<folder>',

@@ -40,6 +40,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   tmpStoragePaths: 'it only applies to real servers',
   statusAddresses: 'it only applies to real servers',
   expectedFindings: 'it only changes the verdict',
+  required: 'it only changes the verdict',
   tidbSwitches: 'it only applies to a local cluster, where it is drawn unless it is set',
   onPanic: 'it only shortens a run that has already failed',
   search: 'the full search includes the basic one',

@@ -51,6 +51,7 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   tmpStoragePaths: [],
   statusAddresses: [],
   expectedFindings: [],
+  required: [],
   tidbSwitches: [],
   accounts: ['2', '3', '50', '1000'],
   ledgerAgeUs: ['0s', '1us', '1m'],

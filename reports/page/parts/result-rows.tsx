@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
-import { IN_THE_REPORT } from '../../summary/result-rows.ts';
-import { asSentence, signed } from '../../wording/wording.ts';
+import { IN_THE_REPORT } from '../../summary/situations.ts';
+import { signed } from '../../wording/wording.ts';
 import { Card } from './card.tsx';
 import { type Term, Terms } from './terms.tsx';
 
@@ -62,7 +62,7 @@ export function Remarks({ rows, tabOfGaps }: RemarksProps): JSX.Element {
       {gaps && (
         <Card id="not-checked" title="Not checked">
           <p class="soft">
-            {asSentence(gaps.replace(IN_THE_REPORT, ''))}. {listed}
+            {gaps.replace(IN_THE_REPORT, '')}. {listed}
           </p>
         </Card>
       )}

@@ -1,9 +1,11 @@
 /** The start of a soak's result and its rows, for every output. */
+
 import { count, counted } from '../../../base/counted.ts';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
 import { describeLead } from '../../../reports/failures/describe.ts';
 import { countNovelties } from '../../../reports/failures/novelty.ts';
-import { describeChecks, notCheckedRow, rowWith } from '../../../reports/summary/result-rows.ts';
+import { rowsOfChecks, rowWith } from '../../../reports/summary/result-rows.ts';
+import { notCheckedRow } from '../../../reports/summary/situations.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
 import { baseRows } from '../../../reports/wording/base-answer.ts';
 import { KNOWN_ISSUE } from '../../../reports/wording/panics.ts';
@@ -39,7 +41,7 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
   ];
   if (counters === undefined) return remarks;
   const expectsOnlyOldPanics = target.startsWith(SIMULATED_TIDB) && expectedViolations.length === 0;
-  const { rows, gaps } = describeChecks({
+  const rows = rowsOfChecks({
     counters,
     violations: report.rowViolations,
     expectedPanics: expectsOnlyOldPanics ? SIMULATED_PANICS : undefined,
@@ -49,7 +51,7 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
     ...rows,
     ...remarks,
     ...undecidedRows(report),
-    notCheckedRow(gaps, coverage?.notExercised ?? []),
+    notCheckedRow({ counters, unexercised: coverage?.notExercised ?? [] }),
   ];
 }
 
