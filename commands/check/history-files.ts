@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { TextDecoder } from 'node:util';
 import { constants, createGunzip } from 'node:zlib';
 import { UsageError } from '../../base/usage-error.ts';
-import { encodingOf, whyUnread } from '../../runner/settings/read-text.ts';
+import { assertText, asUtf8, decodeText } from '../../runner/settings/decode-text.ts';
+import { whyUnread } from '../../runner/settings/read-text.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
@@ -33,8 +33,6 @@ const COMPRESSED: Readonly<Record<string, readonly number[]>> = {
   bzip2: [0x42, 0x5a, 0x68],
 };
 const ZIP = [0x50, 0x4b, 0x03, 0x04];
-/** The byte-order mark in UTF-8. */
-const BOM = [0xef, 0xbb, 0xbf];
 
 /** The text of a history in a file or folder. */
 export async function* historyChunks(name: string): AsyncGenerator<Uint8Array> {
@@ -51,7 +49,10 @@ export async function* fileChunks(file: string): AsyncGenerator<Uint8Array> {
 /** Decompresses a stream if necessary, and converts it to UTF-8. Throws a `UsageError`. */
 export async function* textChunks(file: string, source: Chunks): AsyncGenerator<Uint8Array> {
   try {
-    yield* asUtf8(decompressed(file, source));
+    const { head, all } = await withHead(decompressed(file, source));
+    // A log that was truncated while its server wrote to it begins with NUL characters.
+    assertText(file, decodeText(head.subarray(0, HEAD_BYTES)).replace(/^\0+/, ''));
+    yield* asUtf8(head, all);
   } catch (error) {
     throw error instanceof UsageError ? error : new UsageError(whyUnread(file, error));
   }
@@ -133,21 +134,4 @@ async function withHead(source: Chunks): Promise<{ head: Uint8Array; all: Chunks
     }
   }
   return { head, all: joined() };
-}
-
-/** Editors on Windows add a byte-order mark, and sometimes save UTF-16. */
-async function* asUtf8(source: Chunks): AsyncGenerator<Uint8Array> {
-  const { head, all } = await withHead(source);
-  const encoding = encodingOf(head);
-  if (encoding === 'utf-8') {
-    let skipped = BOM.every((byte, i) => head[i] === byte) ? BOM.length : 0;
-    for await (const chunk of all) {
-      yield chunk.subarray(skipped);
-      skipped = 0;
-    }
-    return;
-  }
-  const decoder = new TextDecoder(encoding);
-  const encoder = new TextEncoder();
-  for await (const chunk of all) yield encoder.encode(decoder.decode(chunk, { stream: true }));
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, normalize } from 'node:path';
 import { ifPossible } from '../../base/if-possible.ts';
+import { decodeText } from '../../runner/settings/decode-text.ts';
 
 const INSTALL = 'npm install --save-dev ./wavetank-*.tgz';
 
@@ -44,5 +45,5 @@ function sourceOfWavetank(): string | undefined {
 
 /** Without a byte order mark; empty if the file cannot be read. */
 export function textOf(path: string): string {
-  return ifPossible(() => readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) ?? '';
+  return ifPossible(() => decodeText(readFileSync(path))) ?? '';
 }

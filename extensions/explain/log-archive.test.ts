@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync, strToU8, zipSync } from 'fflate';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
+import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { tarOf } from '../../testing/commands/tar.ts';
+import type { Explanation } from './incident.ts';
 import { filesInArchive } from './log-archive.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-archive-'));
@@ -12,15 +15,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const LOG = strToU8('[2026/05/06 10:00:00.000 +08:00] [INFO] [x.go:1] [x]\n');
 const ofServer = (name: string) => zipSync({ [`${name}.log`]: LOG });
 
-/** A tar with one file. */
-function tar(name: string, content: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(2048 + Math.ceil(content.length / 512) * 512);
-  bytes.set(strToU8(name));
-  bytes.set(strToU8(content.length.toString(8).padStart(11, '0')), 124);
-  bytes.set(content, 512);
-  return bytes;
-}
-
 async function read(name: string, bytes: Uint8Array): Promise<[string, string][]> {
   const file = join(folder, name);
   writeFileSync(file, bytes);
@@ -28,7 +22,7 @@ async function read(name: string, bytes: Uint8Array): Promise<[string, string][]
   for (const log of await filesInArchive(file)) {
     const chunks: Uint8Array[] = [];
     for await (const chunk of log.chunks()) chunks.push(chunk);
-    texts.push([log.name, Buffer.concat(chunks).toString()]);
+    texts.push([log.name.slice(folder.length + 1), Buffer.concat(chunks).toString()]);
   }
   return texts;
 }
@@ -38,19 +32,21 @@ const text = Buffer.from(LOG).toString();
 test('the export of TiDB Dashboard, a ZIP of ZIPs, is read', async () => {
   const logs = zipSync({ 'tidb_1.zip': ofServer('tidb_1'), 'tidb_2.zip': ofServer('tidb_2') });
   expect(await read('logs.zip', logs)).toEqual([
-    ['tidb_1.log', text],
-    ['tidb_2.log', text],
+    ['logs.zip/tidb_1.zip/tidb_1.log', text],
+    ['logs.zip/tidb_2.zip/tidb_2.log', text],
   ]);
 });
 
 test('a compressed tar of logs is read', async () => {
-  const logs = gzipSync(tar('tidb_1.zip', ofServer('tidb_1')));
-  expect(await read('logs.tar.gz', logs)).toEqual([['tidb_1.log', text]]);
+  const logs = gzipSync(await tarOf({ './tidb_1.zip': ofServer('tidb_1'), '._tidb_1.zip': 'x' }));
+  expect(await read('logs.tar.gz', logs)).toEqual([['logs.tar.gz/tidb_1.zip/tidb_1.log', text]]);
 });
 
 test('a truncated archive is rejected', async () => {
   const logs = ofServer('tidb_1');
   await expect(read('cut.zip', logs.subarray(0, 60))).rejects.toThrow('is damaged');
+  const tar = await tarOf({ 'tidb.log': text.repeat(100) });
+  await expect(read('cut.tar', tar.subarray(0, 1000))).rejects.toThrow('is damaged');
 });
 
 test('the limit counts a gzip inside a ZIP, and all members together', async () => {
@@ -82,7 +78,51 @@ test('archives that are nested too deeply are rejected', async () => {
 test('a log in an archive may be UTF-16 or compressed', async () => {
   const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le');
   expect(await read('mixed.zip', zipSync({ 'a.log': utf16, 'b.log.gz': gzipSync(LOG) }))).toEqual([
-    ['a.log', text],
-    ['b.log', text],
+    ['mixed.zip/a.log', text],
+    ['mixed.zip/b.log', text],
   ]);
+});
+
+describe('one server has spilled, and another has cancelled a statement without a spill', () => {
+  const SPILL =
+    '[2026/05/01 10:05:00.000 +00:00] [INFO] [row_container.go:425] ["memory exceeds quota, spill to disk now."] [consumed=67109764] [quota=67108864]\n';
+  const CANCELLATION =
+    '[2026/05/01 10:05:00.050 +00:00] [INFO] [conn.go:1184] ["command dispatched failed"] [conn=15] [sql="select * from orders order by memo"] [err="[executor:8175]Your query has been cancelled due to exceeding the allowed memory limit for a single SQL query. Please try narrowing your query scope or increase the tidb_mem_quota_query limit and try again.[conn=15]"]\n';
+  const POD = `var/log/pods/${'tidb-production-'.repeat(7)}`;
+  const tgz = async (files: Record<string, string>) => gzipSync(await tarOf(files));
+  const zip = (log: string) => zipSync({ 'tidb.log': strToU8(log) });
+
+  async function incidentsIn(files: Record<string, Uint8Array | string>): Promise<string[]> {
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+    const { stdout } = await wavetankIn(folder, 'explain', '--json', ...Object.keys(files));
+    const { incidents } = JSON.parse(stdout) as Explanation;
+    return incidents.map((incident) => JSON.stringify(incident).replace(/"[^"]*\.log"/g, 'log'));
+  }
+
+  test.each<[string, () => Promise<Record<string, Uint8Array>>]>([
+    [
+      'a tar each',
+      async () => ({
+        'a.tgz': await tgz({ 'tidb.log': SPILL }),
+        'b.tgz': await tgz({ 'tidb.log': CANCELLATION }),
+      }),
+    ],
+    [
+      'a ZIP each, inside a ZIP',
+      async () => ({ 'all.zip': zipSync({ 'a.zip': zip(SPILL), 'b.zip': zip(CANCELLATION) }) }),
+    ],
+    [
+      'one tar with paths of over 100 characters',
+      async () => ({
+        'pods.tgz': await tgz({
+          [`${POD}/a/tidb.log`]: SPILL,
+          [`${POD}/b/tidb.log`]: CANCELLATION,
+        }),
+      }),
+    ],
+  ])('their logs in %s give the two incidents of the plain files', async (_, archives) => {
+    const expected = await incidentsIn({ 'a.log': SPILL, 'b.log': CANCELLATION });
+    expect(expected).toHaveLength(2);
+    expect(await incidentsIn(await archives())).toEqual(expected);
+  });
 });

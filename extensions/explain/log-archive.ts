@@ -1,22 +1,27 @@
 import { readFileSync, statSync } from 'node:fs';
+import { posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { unzipSync } from 'fflate';
+import { extract } from 'tar-stream';
 import { UsageError } from '../../base/usage-error.ts';
 import { textChunks } from '../../commands/check/history-files.ts';
 import { whyUnread } from '../../runner/settings/read-text.ts';
 
 export interface LogFile {
+  /** A member of an archive is named like a file in a folder: `logs.zip/tidb.log`. */
   readonly name: string;
   /** Its text as UTF-8. */
   chunks(): AsyncIterable<Uint8Array>;
 }
 
+/** The bytes of a file, which are extracted only when they are needed. */
+type Content = () => Uint8Array;
+
 const CHUNK_BYTES = 2 ** 20;
 /** Archives are extracted in memory. The limit is on all levels of nesting together. */
 const MAX_EXTRACTED_BYTES = 2 ** 30;
 const MAX_NESTING = 8;
-const TAR_BLOCK = 512;
 
 export function isArchive(file: string): boolean {
   return /\.(zip|tar|tgz|tar\.gz)$/i.test(file);
@@ -49,29 +54,33 @@ class Archive {
     );
   }
 
-  async add(name: string, content: () => Uint8Array, depth: number): Promise<void> {
+  async add(name: string, content: Content, depth: number): Promise<void> {
     if (depth > MAX_NESTING) {
       throw new UsageError(`${this.file} exceeds the limit of ${MAX_NESTING} nested archives`);
     }
-    if (/\.zip$/i.test(name)) await this.addZip(content(), depth);
-    else if (/\.tar$/i.test(name)) await this.addTar(content(), depth);
-    else if (/\.t?gz$/i.test(name)) {
-      const compressed = content();
-      await this.reserveGzip(compressed);
-      const inner = name.replace(/\.tgz$/i, '.tar').replace(/\.gz$/i, '');
-      if (/\.(?:zip|tar|gz)$/i.test(inner)) {
-        await this.add(inner, () => gunzipSync(compressed), depth + 1);
-      } else this.addLog(inner, () => compressed);
-    } else this.addLog(name, content);
+    // macOS adds files with the metadata of each file.
+    if (depth > 0 && posix.basename(name).startsWith('._')) return;
+    const inner = name.replace(/\.tgz$/i, '.tar').replace(/\.gz$/i, '');
+    if (inner === name) return this.addPlain(name, name, content, depth);
+    const compressed = content();
+    await this.reserveGzip(compressed);
+    // A compressed log is decompressed as a stream, when it is read.
+    if (!/\.(?:zip|tar)$/i.test(inner)) this.addLog(inner, () => compressed);
+    else await this.addPlain(name, inner, () => gunzipSync(compressed), depth + 1);
   }
 
-  private addLog(name: string, content: () => Uint8Array): void {
-    // macOS adds files with the metadata of each file.
-    if (/(?:^|\/)\._/.test(name)) return;
+  /** @param plainName without the extension of its compression */
+  private async addPlain(name: string, plainName: string, content: Content, depth: number) {
+    if (/\.zip$/i.test(plainName)) await this.addZip(name, content(), depth);
+    else if (/\.tar$/i.test(plainName)) await this.addTar(name, content(), depth);
+    else this.addLog(name, content);
+  }
+
+  private addLog(name: string, content: Content): void {
     this.files.push({ name, chunks: () => textChunks(name, chunksOf(name, content)) });
   }
 
-  private async addZip(zip: Uint8Array, depth: number): Promise<void> {
+  private async addZip(archive: string, zip: Uint8Array, depth: number): Promise<void> {
     const names = new Set<string>();
     unzipSync(zip, {
       filter: ({ name, originalSize }) => {
@@ -82,22 +91,19 @@ class Archive {
     });
     for (const name of names) {
       const content = () => unzipSync(zip, { filter: (each) => each.name === name })[name];
-      await this.add(name, () => content() as Uint8Array, depth + 1);
+      await this.add(memberOf(archive, name), () => content() as Uint8Array, depth + 1);
     }
   }
 
-  /** Each file follows a header block with its name, its size in octal and its type. */
-  private async addTar(tar: Uint8Array, depth: number): Promise<void> {
-    for (let at = 0; (tar[at] ?? 0) !== 0; ) {
-      const header = Buffer.from(tar.subarray(at, at + TAR_BLOCK)).toString('latin1');
-      const size = Number.parseInt(header.slice(124, 136), 8);
-      if (!(size >= 0)) throw new Error('not a tar header');
-      const from = at + TAR_BLOCK;
-      const [name = ''] = header.slice(0, 100).split('\0');
-      const isFile = header[156] === '0' || header[156] === '\0';
-      if (isFile && size > 0)
-        await this.add(name, () => tar.subarray(from, from + size), depth + 1);
-      at = from + Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
+  private async addTar(archive: string, tar: Uint8Array, depth: number): Promise<void> {
+    const members = extract();
+    members.end(tar);
+    for await (const member of members) {
+      const { name, type, size } = member.header;
+      const parts: Uint8Array[] = [];
+      for await (const part of member) parts.push(part as Uint8Array);
+      if (type === 'file' && size > 0)
+        await this.add(memberOf(archive, name), () => Buffer.concat(parts), depth + 1);
     }
   }
 
@@ -116,7 +122,12 @@ class Archive {
   }
 }
 
-async function* chunksOf(name: string, content: () => Uint8Array): AsyncGenerator<Uint8Array> {
+/** Servers name their logs alike, so only the enclosing archive may tell two of them apart. */
+function memberOf(archive: string, name: string): string {
+  return `${archive}/${name.replace(/^\.?\//, '')}`;
+}
+
+async function* chunksOf(name: string, content: Content): AsyncGenerator<Uint8Array> {
   let bytes: Uint8Array;
   try {
     bytes = content();

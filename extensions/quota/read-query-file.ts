@@ -1,5 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { decodeAtMost, encodingOf, readBytes } from '../../runner/settings/read-text.ts';
+import { decoderFor } from '../../runner/settings/decode-text.ts';
+import { decodeAtMost, readBytes } from '../../runner/settings/read-text.ts';
 import { lexemesOf, RefusedSql } from './guard/tokens.ts';
 import { QueryFile } from './query-file.ts';
 
@@ -45,7 +46,7 @@ async function standardInput(): Promise<Uint8Array> {
 
 function isWellEncoded(bytes: Uint8Array): boolean {
   try {
-    new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    decoderFor(bytes, { fatal: true }).decode(bytes);
     return true;
   } catch {
     return false;

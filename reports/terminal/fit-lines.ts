@@ -1,7 +1,7 @@
 /** Breaks any output at the width of a terminal, which would itself break it inside a word. */
 
-/** Colours and the erasure of a line take no columns. */
-const ESCAPE = new RegExp(String.raw`\r|${'\u001b'}\[[\d;]*[A-Za-z]`, 'g');
+import { fill, withoutEscapes } from './wrap.ts';
+
 /** The start of a command that a user may paste, or of a line that continues one. */
 const COMMAND = /\b(?:npx \S|npm (?:run|start)\b|node \S*[/-]|mysql -)|^ +'?--.* \\$/;
 /** An entry for the configuration must be pasted as it is, and a table has been fitted. */
@@ -14,17 +14,17 @@ const CONTINUATION = ' \\';
 export function fitLines(text: string, { columns }: { readonly columns?: number }): string {
   if (!columns) return text;
   const fit = (line: string): string =>
-    widthOf(line) <= columns || VERBATIM.test(line) ? line : fitLine(line, columns);
+    withoutEscapes(line).length <= columns || VERBATIM.test(line) ? line : fitLine(line, columns);
   return text.split('\n').map(fit).join('\n');
 }
 
 function fitLine(line: string, columns: number): string {
   const at = line.search(COMMAND);
   const indent = ' '.repeat(hangingIndent(line, columns));
-  if (at < 0) return linesOf(line.split(/(?<= )(?=\S)/), columns, indent).join('\n');
+  if (at < 0) return fill(line.split(/(?<= )(?=\S)/), columns, indent, '').join('\n');
   const prose = line.slice(0, at).trimEnd();
   const words = line.slice(at).replace(/ \\$/, '').match(SHELL_WORD) ?? [];
-  const command = linesOf(['  ', ...words], columns - CONTINUATION.length, '    ');
+  const command = fill(['  ', ...words], columns - CONTINUATION.length, '    ', '');
   const end = line.endsWith(CONTINUATION) ? CONTINUATION : '';
   const above = prose === '' ? '' : `${fitLine(prose, columns)}\n`;
   return above + command.join(`${CONTINUATION}\n`) + end;
@@ -32,22 +32,7 @@ function fitLine(line: string, columns: number): string {
 
 /** The last column of an aligned line continues below itself, if that leaves it enough room. */
 function hangingIndent(line: string, columns: number): number {
-  const plain = line.replace(ESCAPE, '');
+  const plain = withoutEscapes(line);
   const column = /^.*\S {2,}(?=\S)/.exec(plain.slice(0, columns / 2))?.[0].length;
   return column ?? plain.search(/\S/) + 2;
-}
-
-/** @param words each with the spaces that follow it */
-function linesOf(words: readonly string[], columns: number, indent: string): string[] {
-  const lines = [''];
-  for (const word of words) {
-    const last = lines.pop() ?? '';
-    if (last.trim() === '' || widthOf(last + word.trimEnd()) <= columns) lines.push(last + word);
-    else lines.push(last.trimEnd(), indent + word);
-  }
-  return lines;
-}
-
-function widthOf(text: string): number {
-  return text.replace(ESCAPE, '').length;
 }

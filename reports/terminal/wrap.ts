@@ -1,6 +1,13 @@
 /** Width of terminal output that must not wrap on its own. */
 export const TERMINAL_COLUMNS = 100;
 
+/** Colours and the erasure of a line take no columns. */
+const ESCAPE = new RegExp(String.raw`\r|${'\u001b'}\[[\d;]*[A-Za-z]`, 'g');
+
+export function withoutEscapes(text: string): string {
+  return text.replace(ESCAPE, '');
+}
+
 /** The width of prose that is wrapped in a file or a pipe too. */
 export function proseWidth({ columns = TERMINAL_COLUMNS }: { readonly columns?: number }): number {
   return Math.min(columns, TERMINAL_COLUMNS);
@@ -32,7 +39,11 @@ export function wrapCommand(command: string, width = TERMINAL_COLUMNS): string {
   return [program, ...lines].join(' \\\n');
 }
 
-/** Joins words to lines of at most this width. */
+/**
+ * Joins words to lines of at most this width.
+ *
+ * @param space empty if each word ends with its own separator
+ */
 export function fill(
   words: readonly string[],
   width: number,
@@ -43,8 +54,9 @@ export function fill(
   for (const word of words) {
     const last = lines.pop();
     const joined = last === undefined ? word : last + space + word;
-    if (last === undefined || last.trim() === '' || joined.length <= width) lines.push(joined);
-    else lines.push(last, indent + word);
+    const fits = withoutEscapes(joined.trimEnd()).length <= width;
+    if (last === undefined || last.trim() === '' || fits) lines.push(joined);
+    else lines.push(last.trimEnd(), indent + word);
   }
   return lines;
 }

@@ -1,10 +1,10 @@
 /** Finds the configuration file of the working directory, and the files that only resemble it. */
 
 import { readdirSync } from 'node:fs';
+import { distance } from 'fastest-levenshtein';
 import { formatFlags } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { isThere } from '../settings/read-text.ts';
-import { editDistance } from '../settings/suggest.ts';
 
 /** The name that `init` writes. */
 export const DEFAULT_CONFIG = 'harness.config.yaml';
@@ -46,7 +46,7 @@ export function unreadConfigWarnings(): string[] {
 function resemblesConfig(name: string): boolean {
   if (DELIBERATE_COPY.test(name)) return false;
   const hasTypos = (known: string): boolean =>
-    Math.abs(name.length - known.length) <= MAX_TYPOS && editDistance(name, known) <= MAX_TYPOS;
+    Math.abs(name.length - known.length) <= MAX_TYPOS && distance(name, known) <= MAX_TYPOS;
   // A script such as `harness.config.mjs` is not a misspelling of the extension.
   return OTHER_NAME.test(name) || (!/\.[cm]?[jt]s$/.test(name) && CONFIG_NAMES.some(hasTypos));
 }

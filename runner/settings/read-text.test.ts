@@ -30,12 +30,14 @@ describe('a text file', () => {
     const files = [
       utf8,
       [0xef, 0xbb, 0xbf, ...utf8],
-      little,
       [0xff, 0xfe, ...little],
-      big,
       [0xfe, 0xff, ...big],
     ];
     expect(files.map(readBack)).toEqual(files.map(() => TEXT));
+    for (const unmarked of [little, big])
+      expect(() => readBack(unmarked)).toThrow(
+        'UTF-16 without a byte order mark: save it as UTF-8',
+      );
     expect(readBack([])).toBe('');
     const old = new TextEncoder().encode('# nightly\rout:\u00a0here\r\nseed: 1\r');
     expect(readBack([...old])).toBe('# nightly\nout: here\nseed: 1\n');

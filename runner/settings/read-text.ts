@@ -1,6 +1,7 @@
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
 import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
+import { assertText, decodeText } from './decode-text.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -41,7 +42,7 @@ export function readBytes(flag: string, file: string, maxBytes: number): Uint8Ar
   }
 }
 
-/** Decodes the content of a file. Throws a `UsageError` if it is larger than `maxBytes`. */
+/** Decodes the content of a file. Throws a `UsageError` if it is too large, or is not text. */
 export function decodeAtMost(flag: string, file: string, bytes: Uint8Array, maxBytes: number) {
   if (bytes.length > maxBytes) {
     const limit = maxBytes < MIB ? `${maxBytes / KIB} KiB` : `${maxBytes / MIB} MiB`;
@@ -49,7 +50,9 @@ export function decodeAtMost(flag: string, file: string, bytes: Uint8Array, maxB
       `${flag}: ${file} is larger than the limit of ${limit}: is it the right file?`,
     );
   }
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  const text = decodeText(bytes);
+  assertText(`${flag}: ${file}`, text);
+  return text;
 }
 
 /** Counts while reading, because a pipe has no size. */
@@ -79,11 +82,4 @@ export function whyUnread(file: string, error: unknown): string {
 /** Whether the path exists, even as a dangling link. */
 export function isThere(path: string): boolean {
   return ifPossible(() => lstatSync(path)) !== undefined;
-}
-
-/** The text starts with an ASCII character, so a zero byte reveals UTF-16 without a BOM. */
-export function encodingOf([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
 }

@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein';
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 
@@ -13,7 +14,7 @@ export function nearMatches(word: string, candidates: readonly string[]): string
   const limit = Math.max(2, Math.floor(word.length / 3));
   return candidates
     .filter(({ length }) => Math.abs(length - word.length) <= limit)
-    .map((candidate) => ({ candidate, far: editDistance(simplify(word), simplify(candidate)) }))
+    .map((candidate) => ({ candidate, far: distance(simplify(word), simplify(candidate)) }))
     .filter(({ far }) => far <= limit)
     .sort((a, b) => a.far - b.far)
     .slice(0, MOST_SUGGESTIONS)
@@ -85,18 +86,4 @@ export function oneNamed<Name extends string>(
 /** Underscores and dashes are mixed up more often than anything else. */
 function simplify(name: string): string {
   return name.toLowerCase().replaceAll('-', '_');
-}
-
-/** Levenshtein distance. */
-export function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const swap = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(swap, (row[j] as number) + 1, (next[j - 1] as number) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] as number;
 }

@@ -1,9 +1,11 @@
 /** Compiles each TypeScript file once, for all processes and runs. */
+
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { builtFile } from '../../../package-root.ts';
+import { decodeText } from '../../../runner/settings/decode-text.ts';
 import { unscoped } from '../node/scope.ts';
 import type { CompiledModule, ModuleSource } from './compiler.ts';
 import { compilerOptionsOf, type Format } from './project.ts';
@@ -11,7 +13,7 @@ import { compilerOptionsOf, type Format } from './project.ts';
 export function compile(path: string, format: Format): CompiledModule {
   // The compiler reads clocks, which must not depend on the state of the cache.
   return unscoped(() => {
-    const text = readFileSync(path, 'utf8').replace(/^\ufeff/, '');
+    const text = decodeText(readFileSync(path));
     const source: ModuleSource = { path, text, format, options: compilerOptionsOf(path) };
     const key = createHash('sha256').update(JSON.stringify(source)).digest('hex');
     const file = builtFile(`.cache/typescript/${key}.json`);

@@ -1,7 +1,9 @@
 /** The files of a project, as its `tsconfig.json` and `package.json` describe them. */
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { createPathsMatcher, getTsconfig, type TsConfigJson } from 'get-tsconfig';
+import { decodeText } from '../../../runner/settings/decode-text.ts';
 
 export type Format = 'module' | 'commonjs';
 export type CompilerOptions = TsConfigJson.CompilerOptions;
@@ -31,7 +33,7 @@ export function packageFolder(folder: string): string | undefined {
 
 export function manifestIn(folder: string): Readonly<Record<string, unknown>> {
   const path = join(folder, 'package.json');
-  const text = readFileSync(path, 'utf8').replace(/^\ufeff/, '');
+  const text = decodeText(readFileSync(path));
   try {
     return JSON.parse(text);
   } catch (cause) {
