@@ -121,7 +121,7 @@ const SHOWN = {
   /** Integers have a display width: `int(11)`. */
   integerWidths: [true, true, false],
   /** Errors and warnings use the wording of v8.5. */
-  newWords: [false, false, true],
+  usesV85Messages: [false, false, true],
   /** INSERT warnings about a value name the column, as its errors do. */
   warningsNameColumn: [false, true, true],
   /** The column header of SHOW … LIKE includes the pattern. */

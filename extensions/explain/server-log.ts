@@ -205,9 +205,9 @@ export class ServerLogReader {
 
   /** A statement that has not ended, such as a hung one, may own the panics that are overdue. */
   private releasePanics(ms: number): void {
-    if (!this.panics.isOverdue(ms)) return;
-    for (const breach of [...this.open.values()].reverse()) this.panics.claim(breach);
-    this.panics.release(ms);
+    if (!this.panics.hasOverdue(ms)) return;
+    for (const breach of [...this.open.values()].reverse()) this.panics.attributeTo(breach);
+    this.panics.reportOverdue(ms);
   }
 
   private readExpensive(kind: EntryKind, entry: LogEntry, ms: number): void {
@@ -392,7 +392,7 @@ export class ServerLogReader {
     breach.outcome = outcome;
     breach.canSpill = this.canSpill;
     this.open.delete(breach.connection);
-    this.panics.claim(breach);
+    this.panics.attributeTo(breach);
     if (this.victim === breach) this.victim = undefined;
     this.findings.breach(breach, this.node);
   }

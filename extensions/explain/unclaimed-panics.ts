@@ -7,76 +7,87 @@ import { LoggedBreach } from './breach.ts';
 export const AFTERMATH_MS = 5000;
 const MAX_WAITING = 1000;
 
-interface Waiting {
+interface WorkerPanic {
   readonly panic: LoggedPanic;
   readonly entry: LogEntry;
+  /** The time of the log entry. */
   readonly ms: number;
-  /** Empty if the entry names none. */
+  /** Empty if the entry names no connection. */
   readonly connection: string;
 }
 
-/** The panics of workers, which wait here for the end of their statement. */
+/**
+ * A worker goroutine logs its panic without the text of its statement, and often without its
+ * connection. The panic waits here until a statement that ran at that time has ended, and is then
+ * attributed to that statement. If the log has no such statement, it becomes an incident of its own.
+ */
 export class UnclaimedPanics {
-  private waiting: Waiting[] = [];
-  /** The latest that were reported, which other workers of their statements may repeat. */
-  private readonly reported: Waiting[] = [];
+  private waiting: WorkerPanic[] = [];
+  /** The latest attributed panics. Other workers of the same statement may log the same panic. */
+  private readonly attributed: WorkerPanic[] = [];
 
   constructor(private readonly report: (breach: LoggedBreach) => void) {}
 
-  add(panic: Waiting): void {
+  add(panic: WorkerPanic): void {
     this.waiting.push(panic);
   }
 
   /** The recent panic whose value a connection has received as its error. */
   causeOf(error: string | undefined, connection: string, ms: number): LoggedPanic | undefined {
-    const isCause = (one: Waiting): boolean =>
-      one.panic.value === error && ms - one.ms < AFTERMATH_MS && mayBeOf(one, connection);
-    return (this.waiting.findLast(isCause) ?? this.reported.findLast(isCause))?.panic;
+    const isCause = (logged: WorkerPanic): boolean =>
+      logged.panic.value === error &&
+      ms - logged.ms < AFTERMATH_MS &&
+      matchesConnection(logged, connection);
+    return (this.waiting.findLast(isCause) ?? this.attributed.findLast(isCause))?.panic;
   }
 
-  /** Gives a statement the panics that were logged while it ran. */
-  claim(breach: LoggedBreach): void {
+  /** Adds to a statement's breach the waiting panics that were logged while the statement ran. */
+  attributeTo(breach: LoggedBreach): void {
     const fromMs = Math.max(breach.fromMs - AFTERMATH_MS, breach.startMs ?? 0);
     const untilMs = breach.lastMs + (breach.hasEnded ? 0 : AFTERMATH_MS);
-    this.waiting = this.waiting.filter((one) => {
-      if (one.ms < fromMs || one.ms > untilMs || !mayBeOf(one, breach.connection)) return true;
-      breach.hasInferredEntries ||= one.connection === '';
-      this.give(one, breach);
-      return false;
-    });
+    const isOfStatement = (logged: WorkerPanic): boolean =>
+      !(logged.ms < fromMs || logged.ms > untilMs) && matchesConnection(logged, breach.connection);
+    for (const logged of this.waiting.filter(isOfStatement)) {
+      breach.hasInferredEntries ||= logged.connection === '';
+      this.addToBreach(logged, breach);
+    }
+    this.waiting = this.waiting.filter((logged) => !isOfStatement(logged));
   }
 
-  /** Whether some have waited too long for their statement. */
-  isOverdue(ms: number): boolean {
+  /** Whether the oldest panic has waited too long for its statement, or too many panics wait. */
+  hasOverdue(ms: number): boolean {
     return this.waiting.length >= MAX_WAITING || (this.waiting[0]?.ms ?? ms) < ms - AFTERMATH_MS;
   }
 
-  /** Reports the overdue ones, whose statement is not in the log. */
-  release(ms: number): void {
-    while (this.isOverdue(ms)) {
-      const one = this.waiting.shift() as Waiting;
-      if (this.reported.findLast((other) => repeats(one, other))) continue;
-      const breach = new LoggedBreach(one.connection, one.entry, one.ms);
-      breach.readFields(one.entry);
-      if (/spill|InDisk/i.test(one.entry.message + one.entry.text('stack', 'stack trace'))) {
-        breach.record('spill failed', one.entry, one.ms);
+  /** Reports each overdue panic as a breach of its own, because its statement is not in the log. */
+  reportOverdue(ms: number): void {
+    while (this.hasOverdue(ms)) {
+      const logged = this.waiting.shift() as WorkerPanic;
+      if (this.attributed.findLast((earlier) => isSamePanic(logged, earlier))) continue;
+      const { entry } = logged;
+      const breach = new LoggedBreach(logged.connection, entry, logged.ms);
+      breach.readFields(entry);
+      if (/spill|InDisk/i.test(entry.message + entry.text('stack', 'stack trace'))) {
+        breach.record('spill failed', entry, logged.ms);
       }
-      this.give(one, breach);
+      this.addToBreach(logged, breach);
       this.report(breach);
     }
   }
 
-  private give(one: Waiting, breach: LoggedBreach): void {
-    breach.panics.push(one.panic);
-    if (this.reported.push(one) > MAX_WAITING) this.reported.shift();
+  private addToBreach(logged: WorkerPanic, breach: LoggedBreach): void {
+    breach.panics.push(logged.panic);
+    if (this.attributed.push(logged) > MAX_WAITING) this.attributed.shift();
   }
 }
 
-function mayBeOf({ connection: named }: Waiting, connection: string): boolean {
-  return named === '' || named === connection;
+/** A panic whose entry names no connection may belong to any. */
+function matchesConnection(logged: WorkerPanic, connection: string): boolean {
+  return logged.connection === '' || logged.connection === connection;
 }
 
-function repeats(a: Waiting, b: Waiting): boolean {
+/** Whether two workers of one statement have logged the same panic. */
+function isSamePanic(a: WorkerPanic, b: WorkerPanic): boolean {
   if (Math.abs(a.ms - b.ms) >= AFTERMATH_MS || a.connection !== b.connection) return false;
   return a.panic.value === b.panic.value && topFrame(a.panic.stack) === topFrame(b.panic.stack);
 }

@@ -11,7 +11,7 @@ import {
   type SteadyLoad,
 } from '../../checker/recovery/periods.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
-import { CheckGuard, guardMethods } from '../../rules/guard.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import { LONGEST_FINAL_LOAD_US } from '../settings/final-waits.ts';
 import type { PhasesInput } from './input-and-result.ts';
 
@@ -19,11 +19,6 @@ const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long -
 
 /** Counts the clients' load for `progress.recovery`, and follows the faults for it. */
 export class RecoveryWatch implements LoadListener {
-  static {
-    const steps = ['waiting', 'ended', 'step', 'endSafety', 'finalLoad'] as const;
-    guardMethods(RecoveryWatch, (watch, error) => watch.giveUp(error), steps);
-  }
-
   readonly periods: RecoveryPeriods;
   private readonly guard = new CheckGuard();
   private readonly counters: readonly { readonly window: LoadSample }[];
@@ -49,57 +44,67 @@ export class RecoveryWatch implements LoadListener {
   }
 
   waiting(change: 1 | -1): void {
-    this.countTime();
-    this.waitingClients += change;
+    this.guarded(() => {
+      this.countTime();
+      this.waitingClients += change;
+    });
   }
 
   ended(error: string, idleSinceUs: number, invokedAtUs: number): void {
-    const { sinceUs } = this.periods;
-    // A paced client may learn only minutes later that a fault has broken its connection.
-    if (idleSinceUs < sinceUs && symptomsOfError(error).includes('lost connection')) return;
-    for (const { window } of this.counters) {
-      window.ended++;
-      if (error === '') window.succeeded++;
-      else if (isUnserved(error)) window.unserved++;
-    }
-    this.periods.countIfSlow(this.input.cluster.nowUs() - Math.max(sinceUs, invokedAtUs));
+    this.guarded(() => {
+      const { sinceUs } = this.periods;
+      // A paced client may learn only minutes later that a fault has broken its connection.
+      if (idleSinceUs < sinceUs && symptomsOfError(error).includes('lost connection')) return;
+      for (const { window } of this.counters) {
+        window.ended++;
+        if (error === '') window.succeeded++;
+        else if (isUnserved(error)) window.unserved++;
+      }
+      this.periods.countIfSlow(this.input.cluster.nowUs() - Math.max(sinceUs, invokedAtUs));
+    });
   }
 
   /** Called at every step of the run. */
   step(): void {
-    const { periods, injector, stage } = this;
-    if (stage !== 'safety' && stage !== 'final load') return;
-    const nowUs = this.countTime();
-    periods.update(nowUs);
-    if (stage === 'safety') this.searchRate(nowUs);
-    // A fault may begin and end within one step.
-    const condition = injector.begun > this.faultsBegun ? 'disturbed' : this.condition(nowUs);
-    this.faultsBegun = injector.begun;
-    if (condition !== periods.condition) periods.change(condition, nowUs);
-    if (stage === 'safety') return;
-    const { target, observer } = this.input;
-    if (periods.isDecidable || this.finalDeadline?.hasPassed || target.endsFinalLoad(observer)) {
-      this.finalDeadline?.expire();
-      this.endPeriod('over');
-    }
+    this.guarded(() => {
+      const { periods, injector, stage } = this;
+      if (stage !== 'safety' && stage !== 'final load') return;
+      const nowUs = this.countTime();
+      periods.update(nowUs);
+      if (stage === 'safety') this.searchRate(nowUs);
+      // A fault may begin and end within one step.
+      const condition = injector.begun > this.faultsBegun ? 'disturbed' : this.condition(nowUs);
+      this.faultsBegun = injector.begun;
+      if (condition !== periods.condition) periods.change(condition, nowUs);
+      if (stage === 'safety') return;
+      const { target, observer } = this.input;
+      if (periods.isDecidable || this.finalDeadline?.hasPassed || target.endsFinalLoad(observer)) {
+        this.finalDeadline?.expire();
+        this.endPeriod('over');
+      }
+    });
   }
 
   /** @param mayGoOn false if the workload has ended early, and so must not be started again */
   endSafety(mayGoOn: boolean): void {
-    this.input.rate?.interrupt();
-    if (this.guard.failure !== undefined) return;
-    const { condition, isDecidable, hasBaseline } = this.periods;
-    const isOpen = hasBaseline && !(condition === 'rest' && isDecidable);
-    this.endPeriod(mayGoOn && isOpen ? 'undecided' : 'over');
+    this.guarded(() => {
+      this.input.rate?.interrupt();
+      if (this.guard.failure !== undefined) return;
+      const { condition, isDecidable, hasBaseline } = this.periods;
+      const isOpen = hasBaseline && !(condition === 'rest' && isDecidable);
+      this.endPeriod(mayGoOn && isOpen ? 'undecided' : 'over');
+    });
   }
 
   finalLoad(clock: CaseContext): Deadline | undefined {
-    if (this.stage !== 'undecided') return undefined;
-    this.stage = 'final load';
-    this.finalDeadline = new Deadline(clock, clock.nowUs() + LONGEST_FINAL_LOAD_US);
-    const nowUs = this.countTime();
-    this.periods.change(this.condition(nowUs), nowUs);
-    return this.finalDeadline;
+    return this.guarded(() => {
+      if (this.stage !== 'undecided') return undefined;
+      this.stage = 'final load';
+      this.finalDeadline = new Deadline(clock, clock.nowUs() + LONGEST_FINAL_LOAD_US);
+      const nowUs = this.countTime();
+      this.periods.change(this.condition(nowUs), nowUs);
+      return this.finalDeadline;
+    });
   }
 
   /** A run without faults has nothing to recover from. */
@@ -112,11 +117,19 @@ export class RecoveryWatch implements LoadListener {
     return withFailure(result, failure);
   }
 
-  /** No further period is judged, because load that was not counted would look like a collapse. */
-  private giveUp(error: unknown): void {
-    this.guard.caught(error);
-    this.stage = 'over';
-    this.finalDeadline?.expire();
+  /**
+   * An exception makes the check unknown, and does not reach the client or the run that has called.
+   * No further period is judged, because load that was not counted would look like a collapse.
+   */
+  private guarded<Result>(step: () => Result): Result | undefined {
+    try {
+      return step();
+    } catch (error) {
+      this.guard.caught(error);
+      this.stage = 'over';
+      this.finalDeadline?.expire();
+      return undefined;
+    }
   }
 
   private searchRate(nowUs: number): void {

@@ -43,7 +43,7 @@ export function withOldMessage<T>(
     return build();
   } catch (error) {
     const isTaken =
-      error instanceof SqlError && error.code === ER.DUP_KEYNAME && !profile.shown.newWords;
+      error instanceof SqlError && error.code === ER.DUP_KEYNAME && !profile.shown.usesV85Messages;
     const name = isTaken ? /'(.*)'$/.exec(error.message)?.[1] : undefined;
     throw name === undefined ? error : new SqlError(ER.DUP_KEYNAME, `${before} ${name}`);
   }

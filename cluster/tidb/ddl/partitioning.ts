@@ -159,11 +159,11 @@ export function checkUniqueKeys(table: TableInfo, { shown }: Profile): TableInfo
       columnsAt(table, key).some(({ lowerName }) => lowerName === name.toLowerCase()),
     );
   if (table.clustered && !isLocal(table.handle)) {
-    throw lacksColumns(shown.newWords ? 'CLUSTERED INDEX' : 'PRIMARY KEY');
+    throw lacksColumns(shown.usesV85Messages ? 'CLUSTERED INDEX' : 'PRIMARY KEY');
   }
   const index = table.indexes.find(({ unique, columns }) => unique && !isLocal(columns));
   if (index === undefined) return table;
-  if (!shown.newWords) throw lacksColumns(index.primary ? 'PRIMARY KEY' : 'UNIQUE INDEX');
+  if (!shown.usesV85Messages) throw lacksColumns(index.primary ? 'PRIMARY KEY' : 'UNIQUE INDEX');
   const reason = 'since the unique index is not including all partitioning columns';
   throw new SqlError(
     ER.GLOBAL_INDEX_NOT_EXPLICITLY_SET,

@@ -48,7 +48,7 @@ export function contextOf(
 export function warnOfCheck({ profile, warnings }: StatementSession): void {
   if (profile.database === 'mysql') return;
   warnings.push(
-    profile.shown.newWords
+    profile.shown.usesV85Messages
       ? { level: 'Warning', code: ER.UNKNOWN_ERROR, message: 'tidb_enable_check_constraint is off' }
       : {
           level: 'Warning',
@@ -102,7 +102,11 @@ function defaultClause(
     if (typeof given === 'string' && type.kind === 'time') {
       throw new SqlError(ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect time value: '${given}'`);
     }
-    if (typeof given === 'string' && type.kind === 'date' && !session.profile.shown.newWords) {
+    if (
+      typeof given === 'string' &&
+      type.kind === 'date' &&
+      !session.profile.shown.usesV85Messages
+    ) {
       throw new SqlError(
         ER.TRUNCATED_WRONG_VALUE,
         `Incorrect datetime value: '${dateInError(given)}'`,

@@ -1,6 +1,4 @@
-import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
-import type { Profile } from '../../shared/profiles.ts';
 import type { Warning } from '../../shared/session.ts';
 import type { ShowSubject, Statement } from '../sql/index.ts';
 
@@ -30,12 +28,4 @@ export class Diagnostics {
     const { code, message } = error;
     this.warnings.push({ level: 'Error', code, message });
   }
-}
-
-/** Rewords error 1426, whose message was different before v8.5. */
-export function withVersionWording(error: unknown, { shown }: Profile): unknown {
-  if (!(error instanceof SqlError) || error.code !== ER.TOO_BIG_PRECISION || shown.newWords)
-    return error;
-  const now = /^Too-big (precision \d+ specified for) '/;
-  return new SqlError(error.code, error.message.replace(now, "Too big $1 column '"));
 }

@@ -45,7 +45,7 @@ import { isSingleKeyRead } from '../statement/single-key-read.ts';
 import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
 import { UserLocks } from '../user-locks.ts';
-import { Diagnostics, withVersionWording } from './diagnostics.ts';
+import { Diagnostics } from './diagnostics.ts';
 import { logCommandFailed } from './failed-command-log.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
 import { SessionTransaction } from './session-transaction.ts';
@@ -53,6 +53,7 @@ import { staleReadTs, statementStaleTs } from './stale-read.ts';
 import { sessionStateVariable } from './state-variables.ts';
 import type { BoundStatement, StatementSession } from './statement-session.ts';
 import { withinMs } from './time-limit.ts';
+import { withVersionWording } from './version-wording.ts';
 
 const MULTI_STATEMENT_DISABLED =
   "client has multi-statement capability disabled. Run SET GLOBAL tidb_multi_statement_mode='ON' " +
