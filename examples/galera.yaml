@@ -12,7 +12,7 @@ servers:
     run-as: mysql
     prepare: >-
       mariadb-install-db --no-defaults --datadir={data}/db --tmpdir={data}
-      --auth-root-authentication-method=normal --skip-test-db
+      --auth-root-authentication-method=socket --skip-test-db
     command: >-
       mariadbd --no-defaults --datadir={data}/db --tmpdir={data} --socket={data}/sock
       --bind-address=127.0.0.1 --port={sql} --max-connections=400

@@ -41,7 +41,6 @@ servers:
     ports: [sql, status]
     files:
       tidb.toml: |
-        socket = ""
         temp-dir = "{data}/tmp"
         tmp-storage-path = "{data}/tmp"
         enable-telemetry = false

@@ -9,7 +9,6 @@ servers:
     files:
       # A version that does not know a key warns on standard error, and ignores it.
       tidb.toml: |
-        socket = ""
         temp-dir = "{data}/tmp"
         tmp-storage-path = "{data}/tmp"
         enable-telemetry = false

@@ -212,7 +212,7 @@ export class QueryRunner {
     tookMs: number,
   ): Promise<Partial<ExecutionRecord>> {
     if (record.error === undefined) return {};
-    const error = withAdvice(shortened(record.error, ERROR_CHARACTERS));
+    const error = withAdvice(shortened(this.target.withoutValues(record.error), ERROR_CHARACTERS));
     const isKilledOnTime = hasKillError(record) && (await this.hasReached(serverLimit, tookMs));
     if (!isKilledOnTime && !error.startsWith(`${ER.QUERY_TIMEOUT} `)) return { error };
     const limit = `the server's max_execution_time of ${span(serverLimit.ms * 1000)}`;

@@ -82,7 +82,7 @@ async function measure(
         .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
         .finally(() => interrupt.dispose());
       opened.push(servers);
-      targets.push(await inspectTarget(options, servers, password, file));
+      targets.push(await inspectTarget(options, servers, servers.password ?? password, file));
     }
     if (!isDisposable) await confirmSweep(targets, file, flags);
     return await sweepAll(targets, file, settings, flags);

@@ -5,6 +5,7 @@ import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { withMarks } from '../servers/connect/table-marks.ts';
 import { TestDatabase } from '../servers/connect/test-database.ts';
+import { REDACTED } from '../servers/logs/foreign/redact.ts';
 import { Connection, type Limits, timeLimitsOf, withAdvice } from './connection.ts';
 import type { SweepTarget } from './inspect-server.ts';
 import type { LocatedStatement } from './query-file.ts';
@@ -60,7 +61,8 @@ export async function runAll(
     if (overdue?.ending === 'interrupted')
       throw new Interrupted(`interrupted in the setup: ${overdue.error}`);
     const error = overdue?.error ?? (await response);
-    if (error !== undefined) throw failureOf(target, statement, withAdvice(error));
+    if (error !== undefined)
+      throw failureOf(target, statement, withAdvice(target.withoutValues(error)));
   }
 }
 
@@ -72,5 +74,8 @@ export function failureOf(
 ): UsageError {
   const isLacking = target.isSimulated && NOT_SIMULATED.test(error);
   const remedy = isLacking ? ': add --target=mysql://… to use a real TiDB' : '';
-  return new UsageError(`${place}: failed on ${target.name}: ${error}${remedy}`);
+  const hint = error.includes(REDACTED)
+    ? '\nthe message may quote a row: run the statement in a SQL client to read it'
+    : '';
+  return new UsageError(`${place}: failed on ${target.name}: ${error}${remedy}${hint}`);
 }

@@ -73,7 +73,8 @@ export async function openWorld(request: WorldRequest): Promise<RealWorld> {
 async function connect(request: WorldRequest, servers: Servers, patienceMs: number) {
   const { address } = servers;
   const { isUnattended = false } = request;
-  const source = new MysqlSource(address, passwordFor(request.target, request.passwordFile));
+  const password = servers.password ?? passwordFor(request.target, request.passwordFile);
+  const source = new MysqlSource(address, password);
   const givesUp = (): boolean =>
     request.stopping?.() ||
     servers.lostControl?.() !== undefined ||

@@ -15,6 +15,8 @@ import type { LineRun } from '../../../reports/model/reproduction.ts';
 import { bytes } from '../../../reports/wording/wording.ts';
 import type { Incident, IncidentEnding } from '../../explain/incident.ts';
 import { incidentsIn } from '../../explain/incidents.ts';
+import { textOf } from '../../servers/connect/server-queries.ts';
+import { ForeignLog } from '../../servers/logs/foreign/foreign-log.ts';
 import type { RealWorld } from '../../servers/observe/real-world.ts';
 import type { ServerRequest } from './on-server.ts';
 
@@ -72,6 +74,10 @@ function isConclusive(all: readonly QuotaTrial[]): boolean {
 async function verifyUnder(world: RealWorld, quota: number): Promise<QuotaTrial> {
   world.drainLogs(() => undefined);
   const session = await world.source.connect();
+  const id = await textOf(session, 'SELECT CONNECTION_ID()');
+  const ends = (world.servers.logs ?? []).flatMap((log) =>
+    log instanceof ForeignLog ? log.own.add(id) : [],
+  );
   await session.execute(`SET tidb_mem_quota_query = ${quota}`);
   await session.execute('BEGIN');
   const failure = await session.execute(VERIFY).then(
@@ -83,6 +89,7 @@ async function verifyUnder(world: RealWorld, quota: number): Promise<QuotaTrial>
     () => false,
   );
   session.close();
+  for (const end of ends) end();
   await world.sleep(LOG_DELAY_US);
   const lines: string[] = [];
   world.drainLogs((_node, line) => lines.push(line));

@@ -19,7 +19,7 @@ const BUSY: ReadonlySet<number> = new Set([
 ]);
 
 /** Runs a query on a persistent connection. */
-export function sqlCheck(options: SessionOptions, sql: string): HealthCheck {
+export function sqlCheck(options: () => SessionOptions, sql: string): HealthCheck {
   let session: MysqlSession | undefined;
   const close = (): void => {
     session?.close();
@@ -27,7 +27,7 @@ export function sqlCheck(options: SessionOptions, sql: string): HealthCheck {
   };
   const reconnectAndRun = async (): Promise<void> => {
     try {
-      session = await MysqlSession.open(options);
+      session = await MysqlSession.open(options());
     } catch (error) {
       if (error instanceof SqlError && BUSY.has(error.code)) return;
       throw error;

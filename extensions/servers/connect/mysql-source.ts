@@ -104,7 +104,7 @@ export class MysqlSource implements SessionSource {
   probeOf(server: ServerAddress, name: string): HealthProbe {
     const { database } = this;
     const from = database === undefined ? '' : ` FROM \`${database}\`.${OWNER_TABLE} LIMIT 1`;
-    const options = { ...this.optionsFor(server), ...PROBE_LIMITS };
+    const options = (): SessionOptions => ({ ...this.optionsFor(server), ...PROBE_LIMITS });
     const check = sqlCheck(options, `SELECT 1${from}`);
     if (this.dialect !== 'tidb') return new HealthProbe(name, check);
     return new HealthProbe(name, slowOrDown(check, sqlCheck(options, 'SELECT 1')));

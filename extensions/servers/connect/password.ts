@@ -14,7 +14,7 @@ export function readPassword(
   return readExactly('--password-file', file).replace(/\r?\n$/, '');
 }
 
-/** The servers of a target that takes no password have none, whatever the environment says. */
+/** A target that takes no password ignores the one in the environment. */
 export function passwordFor({ refusedSettings }: RunTarget, file: string | undefined): string {
   return refusedSettings.includes('passwordFile') ? '' : readPassword(file);
 }

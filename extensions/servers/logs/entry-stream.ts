@@ -52,6 +52,13 @@ export class EntryStream {
   }
 }
 
+/** The entry that a line of any collector holds, if any. */
+export function entryIn(raw: string, node: string): LogEntry | undefined {
+  const line = asText(raw);
+  const head = line.search(ENTRY_START);
+  return head < 0 ? undefined : new LogEntry(line.slice(head), node, '');
+}
+
 /** A server may log JSON, and Docker wraps each line of a container in it. */
 function asText(line: string): string {
   const at = line.indexOf('{"');

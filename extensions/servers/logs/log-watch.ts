@@ -2,11 +2,11 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { EvidenceSource } from '../../../checker/contract/contract-checker.ts';
 import { whyUnread } from '../../../runner/settings/read-text.ts';
-import { ServerLog } from './server-log.ts';
+import { ForeignLog } from './foreign/foreign-log.ts';
 
 /** Tells whether the file that `--log` names is the server's. */
 export class LogWatch {
-  readonly log: ServerLog;
+  readonly log: ForeignLog;
   private isConfirmed = false;
   /** Matches the latest connection whose statement has failed, which TiDB always logs. */
   private expected: RegExp | undefined = undefined;
@@ -19,7 +19,7 @@ export class LogWatch {
       throw new UsageError(`--log: ${whyUnread(path, error)}`);
     }
     if (!statSync(path).isFile()) throw new UsageError(`--log: ${path} is not a regular file`);
-    this.log = new ServerLog('the server').follow(path).on('line', (line) => {
+    this.log = new ForeignLog('the server').follow(path).on('line', (line) => {
       this.isConfirmed ||= this.expected?.test(line) ?? false;
     });
   }

@@ -87,8 +87,12 @@ export class ServerLog extends EventEmitter<{ line: [line: string] }> {
     return this.queues[kind].splice(0);
   }
 
+  protected eventsOf(entry: LogEntry): Partial<LogEvents> {
+    return eventsIn(entry);
+  }
+
   private readonly add = (entry: LogEntry): void => {
-    const { start, crash, alarm, panic, spill, limitKill } = eventsIn(entry);
+    const { start, crash, alarm, panic, spill, limitKill } = this.eventsOf(entry);
     if (start) this.queues.start.push(start);
     if (crash) this.crashes.push(crash);
     if (crash) this.queues.crash.push(crash);

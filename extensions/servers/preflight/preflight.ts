@@ -49,7 +49,8 @@ export async function preflight(request: PreflightRequest): Promise<readonly Dia
     return [failure('servers', error)];
   }
   try {
-    return await new Preflight(request, servers, new MysqlSource(servers.address, password)).run();
+    const source = new MysqlSource(servers.address, servers.password ?? password);
+    return await new Preflight(request, servers, source).run();
   } finally {
     await servers.stop();
   }

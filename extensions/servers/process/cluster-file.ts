@@ -60,7 +60,7 @@ const SERVER = z.strictObject({
 });
 
 const CLUSTER = z.strictObject({
-  /** The database user of the clients; it has no password. */
+  /** The database user of the clients. It has no password until Wavetank sets one. */
   user: z.string().default('root'),
   /** No fault leaves fewer servers up than this. */
   'keep-up': scalarSchema(wholeNumber(0, MAX_COUNT)).default(0),

@@ -7,7 +7,7 @@ import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
 import type { TargetKind } from '../../../nemesis/faults/targets.ts';
-import { localOptions, openSession } from '../../../runner/mysql-client/open-session.ts';
+import { localOptions } from '../../../runner/mysql-client/open-session.ts';
 import { ClientLink } from '../connect/client-link.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../connect/components.ts';
 import { httpCheck, PATIENT_MS, portCheck, sqlCheck } from '../connect/health-checks.ts';
@@ -18,6 +18,7 @@ import { fillIn, type ServerKind } from './cluster-file.ts';
 import { FATAL_EXIT, namesOutage } from './failed-start.ts';
 import type { Guard } from './guard.ts';
 import { LastLines } from './last-lines.ts';
+import { bootstrapFlags, type Login } from './login.ts';
 import { WORK_FOLDER_VARIABLE } from './orphans.ts';
 import { LOOPBACK } from './reserve-ports.ts';
 import { Shutdown } from './shutdown.ts';
@@ -46,8 +47,8 @@ export interface ServerSetup {
   /** Values of the `{placeholders}` in commands and files. */
   readonly values: ReadonlyMap<string, string>;
   readonly port: number;
-  /** The database user; undefined if the server does not speak SQL, and only its port is probed. */
-  readonly user: string | undefined;
+  /** Undefined if the server does not speak SQL, and only its port is probed. */
+  readonly login: Login | undefined;
   readonly guard: Guard;
   readonly startTimeoutMs: number;
   /** Whether a server that it needs has been down since that time of `performance.now()`. */
@@ -87,6 +88,7 @@ export class ServerProcess {
   private child: ChildProcess | undefined = undefined;
   private shutdown: Shutdown | undefined = undefined;
   private shouldRun = false;
+  private isSecured = false;
   private launchedMs = 0;
   /** Variables of its environment, besides those of its kind. */
   environment: Readonly<Record<string, string>> = {};
@@ -119,7 +121,7 @@ export class ServerProcess {
   }
 
   get speaksSql(): boolean {
-    return this.setup.user !== undefined;
+    return this.setup.login !== undefined;
   }
 
   get isKilled(): boolean {
@@ -150,7 +152,8 @@ export class ServerProcess {
 
   async prepare(): Promise<void> {
     const { folder, kind, guard } = this.setup;
-    mkdirSync(folder);
+    mkdirSync(folder, { mode: 0o700 });
+    this.isSecured = false;
     for (const [name, text] of Object.entries(kind.files)) {
       writeFileSync(join(folder, name), this.fill(text));
     }
@@ -175,9 +178,12 @@ export class ServerProcess {
     const { folder, kind, guard } = this.setup;
     const words = [...kind.command, ...(alone ? kind['when-alone'] : [])];
     const [command = '', ...rest] = words.map(this.fill);
+    // The socket would admit only the user that it runs as.
+    const isRoot = this.setup.login?.user === 'root' && this.account === undefined;
+    const secure = isRoot ? bootstrapFlags([command, ...rest]) : [];
     const log = openSync(join(folder, 'output.log'), 'a');
     // It writes to the file directly: a pipe would break if this process died.
-    const child = spawn(command, [...rest, ...this.configFlag], {
+    const child = spawn(command, [...rest, ...secure, ...this.configFlag], {
       ...this.options(),
       stdio: ['ignore', log, log],
     });
@@ -257,12 +263,12 @@ export class ServerProcess {
 
   /** Executes the statement that the file has under that key. */
   async changeMembership(which: 'cut-off' | 'rejoin'): Promise<void> {
-    const { kind, port, user } = this.setup;
+    const { kind, port, login } = this.setup;
     const sql = kind[which];
-    if (sql === undefined || user === undefined) return;
+    if (sql === undefined || login === undefined) return;
     if (which === 'cut-off') this.membership = which;
     // The health probe shows whether it worked, and the injector retries.
-    const session = await openSession(port, user).catch(() => undefined);
+    const session = await login.open(port).catch(() => undefined);
     if (await session?.execute(sql).catch(() => undefined)) this.membership = which;
     session?.close();
   }
@@ -342,6 +348,8 @@ export class ServerProcess {
     const run = async (): Promise<void> => {
       // A process accepts connections for a moment after SIGKILL.
       if (this.isKilled) throw new Error('killed');
+      if (!this.isSecured) await this.setup.login?.secure(this.setup.port, this.setup.folder);
+      this.isSecured = true;
       if (!(isHttp && this.isMeasured && this.isServing)) await check.run();
     };
     return new HealthProbe(this.name, { ...check, run }, isHttp ? HTTP_PROBE_MS : undefined);
@@ -350,17 +358,21 @@ export class ServerProcess {
   private healthCheck(): HealthCheck {
     const {
       http,
-      setup: { component, port, user },
+      setup: { component, port, login },
     } = this;
-    if (user === undefined) {
+    if (login === undefined) {
       const endpoint = { host: LOOPBACK, port: http?.port ?? port };
       return http ? httpCheck(endpoint, http.path) : portCheck(endpoint);
     }
-    const stream = () => this.link.open();
+    const options = (timeoutMs?: number) => () => ({
+      ...localOptions(port, login.user, timeoutMs),
+      password: login.password,
+      stream: () => this.link.open(),
+    });
     // TiDB holds no data, so a table would only show whether its stores are slow.
     return component === 'tidb'
-      ? sqlCheck({ ...localOptions(port, user, PATIENT_MS), stream }, 'SELECT 1')
-      : sqlCheck({ ...localOptions(port, user), stream }, NEEDS_TABLE);
+      ? sqlCheck(options(PATIENT_MS), 'SELECT 1')
+      : sqlCheck(options(), NEEDS_TABLE);
   }
 
   private options() {

@@ -65,6 +65,8 @@ export interface OwnServer {
 export interface Servers {
   /** Where clients connect. */
   readonly address: Address;
+  /** Only if Wavetank has started them, and so has chosen it. */
+  readonly password?: string;
   readonly nodes: readonly Target[];
   /** Whether they are copies of one server, which share no data. */
   readonly areSeparate?: boolean;

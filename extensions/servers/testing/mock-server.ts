@@ -89,5 +89,7 @@ if (flags.includes('--version') || flags.includes('-V')) {
   }).listen(Number(address.split(':').at(-1)), '127.0.0.1');
   const { GO_FAILPOINTS_HTTP } = process.env;
   if (GO_FAILPOINTS_HTTP) serveFailpoints(GO_FAILPOINTS_HTTP);
-  if (component === 'tidb') await serveSql(Number(flag('-P')), flag('--log-file') as string);
+  const socket = flags.includes('--initialize-secure') ? flag('--socket') : undefined;
+  if (component === 'tidb')
+    await serveSql(Number(flag('-P')), flag('--log-file') as string, socket);
 }

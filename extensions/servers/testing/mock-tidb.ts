@@ -1,11 +1,13 @@
 /** What the mock of `tidb-server` has beyond a served simulation. */
+
 import { spawn } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, rmSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 import { freePorts } from '../../../testing/programs/free-ports.ts';
 import { OWNER_TABLE } from '../connect/test-database.ts';
+import { ACCESS_DENIED, admitted, notePassword } from './mock-login.ts';
 import { recordedFiring } from './recordings.ts';
 
 const HEADER_BYTES = 4;
@@ -16,6 +18,8 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/ADMIN CHECKSUM TABLE `(\w+)`.*/, "SELECT DATABASE(), '$1', 0, COUNT(*) FROM $1"],
   [/'(?:prefer-leader|closest-\w+)'/, "'follower'"],
   [/(?<=SELECT )\/\*\+ [^*]*(?:SET_VAR\(ti(?:kv|db_\w+_paging)|IGNORE_PLAN).*?\*\//, ''],
+  [/SELECT host FROM mysql\.user .*/, "SELECT 'localhost'"],
+  [/(?:ALTER|RENAME) USER .*/, 'SELECT 1'],
   [/SET tidb_skip_isolation.*/, 'SELECT 1'],
   // The memory search would set variables that the simulation lists, but refuses to change.
   [/(?<=SHOW SESSION VARIABLES LIKE )'tidb%'/, "'tidb_mem%'"],
@@ -32,21 +36,38 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
 
 const failpoints = new Map<string, string>();
 
-export async function serveSql(port: number, logFile: string): Promise<void> {
+/** @param socket only after a secure bootstrap */
+export async function serveSql(port: number, logFile: string, socket?: string): Promise<void> {
   const [inner = 0] = await freePorts(1);
   const { MOCK_DEFECTS } = process.env;
   const flags = [`--port=${inner}`, '--seed=1', ...(MOCK_DEFECTS ? [`--bug=${MOCK_DEFECTS}`] : [])];
-  spawn(process.execPath, [PROGRAM, 'serve', ...flags], { stdio: 'ignore' });
-  createServer({ noDelay: true }, (client) => {
+  spawn(process.execPath, [PROGRAM, 'serve', '--auth=mysql_native_password', ...flags], {
+    stdio: 'ignore',
+  });
+  const relay = (client: Socket, needsPassword: boolean): void => {
     const server = connect({ port: inner, host: '127.0.0.1', noDelay: true });
+    let greeting: Buffer | undefined;
+    server.once('data', (packet: Buffer) => {
+      if (needsPassword) greeting = packet;
+    });
     server.on('error', () => client.destroy()).pipe(client);
     client.on('error', () => {}).on('close', () => server.destroy());
     client.on('data', (packet: Buffer) => {
       if (failpoints.has('/tikvclient/beforeCommit') && packet.includes('COMMIT'))
         appendFileSync(logFile, `${recordedFiring(/delay before commit/)}\n`);
-      server.write(rewritten(packet));
+      notePassword(packet);
+      const passed = greeting ? admitted(greeting, packet) : rewritten(packet);
+      greeting = undefined;
+      if (passed) server.write(passed);
+      else client.end(ACCESS_DENIED);
     });
-  }).listen(port, '127.0.0.1');
+  };
+  if (socket !== undefined) {
+    rmSync(socket, { force: true });
+    createServer((client) => relay(client, false)).listen(socket);
+  }
+  const isSecure = socket !== undefined;
+  createServer({ noDelay: true }, (client) => relay(client, isSecure)).listen(port, '127.0.0.1');
 }
 
 /** As in http.go of pingcap/failpoint. */

@@ -4,10 +4,10 @@
  * counts as noticed if a server gives up a connection that the proxy holds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openSession } from '../../../../runner/mysql-client/open-session.ts';
 import { PATIENT_MS } from '../../connect/health-checks.ts';
 import { PdApi } from '../../connect/pd-api.ts';
 import { inSession, succeeds } from '../../connect/server-queries.ts';
+import type { Login } from '../../process/login.ts';
 import { LOOPBACK } from '../../process/reserve-ports.ts';
 import { NEEDS_TABLE, type ServerProcess } from '../../process/server-process.ts';
 
@@ -23,9 +23,9 @@ export async function reactionTo(server: ServerProcess, pd: PdApi | undefined): 
 }
 
 async function signOf(server: ServerProcess, pd: PdApi | undefined): Promise<string | false> {
-  const { component, port, user, name } = server.setup;
-  if (user !== undefined)
-    return !(await succeeds(readTable(port, user))) && `${name} could read no table`;
+  const { component, port, login, name } = server.setup;
+  if (login !== undefined)
+    return !(await succeeds(readTable(port, login))) && `${name} could read no table`;
   if (component === 'pd') {
     const member = new PdApi(`${LOOPBACK}:${server.http?.port}`);
     return !(await succeeds(member.maxReplicas())) && `${name} reached no leader`;
@@ -37,7 +37,7 @@ async function signOf(server: ServerProcess, pd: PdApi | undefined): Promise<str
   return before !== undefined && before === (await heartbeat()) && `PD got no heartbeat of ${name}`;
 }
 
-async function readTable(port: number, user: string): Promise<void> {
+async function readTable(port: number, login: Login): Promise<void> {
   const limits = { connectTimeout: PATIENT_MS, statementTimeout: PATIENT_MS };
-  await inSession(openSession(port, user, limits), (session) => session.execute(NEEDS_TABLE));
+  await inSession(login.open(port, limits), (session) => session.execute(NEEDS_TABLE));
 }

@@ -68,6 +68,13 @@ export async function openObserved(
   };
   const opened = Object.assign(session, { observed, digest });
   session.listeners.push(new ContractListener(opened, observer, steps, journal !== undefined));
+  const ends = observer.foreignLogs.map(({ own }) => own.add(parts.id));
+  session.listeners.push({
+    ended() {},
+    closed() {
+      for (const end of ends) end();
+    },
+  });
   return opened;
 }
 

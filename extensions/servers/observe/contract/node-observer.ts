@@ -2,6 +2,7 @@
  * The one observer of a real TiDB node, for runs, `replay`, `shrink` and `quota`. It joins what the
  * clients have seen with the node's log, temporary storage and goroutines (`../evidence/`).
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { ObservedConnection } from '../../../../cases/shared/pressure/connection.ts';
@@ -20,6 +21,7 @@ import {
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { TimedRecord } from '../../../../runner/phases/client-reports.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
+import type { ForeignLog } from '../../logs/foreign/foreign-log.ts';
 import type { Leak, ServerMonitor } from '../evidence/server-monitor.ts';
 import { LogClaims } from './log-claims.ts';
 
@@ -40,6 +42,8 @@ export interface ObservedNode extends Omit<SqlNode, 'connect'> {
 }
 
 export class NodeObserver {
+  /** The logs of existing servers in which its connections may appear. */
+  foreignLogs: readonly ForeignLog[] = [];
   /** Whether one caller runs one statement at a time, so that all new evidence belongs to that. */
   isSerial = false;
   /** Whether a statement is known to have written a temporary file. */

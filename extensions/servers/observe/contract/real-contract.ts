@@ -2,6 +2,7 @@
  * This folder observes statements under memory pressure on a real TiDB. It combines what the client
  * saw with the node's log and other evidence, into the records that `checker/contract/` checks.
  */
+
 import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { TimedRecord } from '../../../../runner/phases/client-reports.ts';
@@ -9,6 +10,7 @@ import { pinnedSettings } from '../../../../runner/phases/pinned-settings.ts';
 import type { NamedEvidence, RunOptions } from '../../../../runner/settings/options.ts';
 import type { MysqlSource } from '../../connect/mysql-source.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
+import { ForeignLog } from '../../logs/foreign/foreign-log.ts';
 import type { LogPositions } from '../../logs/log-positions.ts';
 import type { Servers } from '../../start/servers.ts';
 import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
@@ -66,6 +68,8 @@ export class RealContract {
       const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.uptime };
       const claims = hasLateLog ? ofLateLog : undefined;
       const observer = new NodeObserver({ ...node, ...traits }, monitor, claims);
+      const logs = [evidence.log, ...(servers.logs ?? [])];
+      observer.foreignLogs = logs.filter((log) => log instanceof ForeignLog);
       return { request, node, status, observer };
     };
     const watched: [WatchedServer, ...WatchedServer[]] = [await watch(0)];

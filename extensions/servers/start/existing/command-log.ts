@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { entryIn } from '../../logs/entry-stream.ts';
 import type { LogEnd } from '../../logs/log-positions.ts';
 import { LogTail } from '../../logs/log-tail.ts';
 import { runToFile, type UserCommand } from './run-command.ts';
@@ -60,12 +61,12 @@ export class CommandLog {
   }
 
   private async fetchTo(path: string): Promise<void> {
-    const { failure, timeout } = await runToFile(this.command, path);
-    if (timeout !== undefined) {
-      const [reason] = /^.*?timed out after \S+ s/.exec(failure ?? '') ?? [];
+    const { failure, reason, timeout, lines } = await runToFile(this.command, path);
+    if (timeout !== undefined)
       throw new Error(`${reason}: it must print the log and exit, without -f or --follow`);
-    }
-    if (failure !== undefined) throw new Error(failure);
+    // More than an error message of one line may be a part of the log.
+    const isMessage = lines.length === 1 && entryIn(lines.join(), '') === undefined;
+    if (failure !== undefined) throw new Error(isMessage ? failure : reason);
     // A server that crashes may not finish its last line.
     if (path === this.after) appendFileSync(path, '\n');
   }

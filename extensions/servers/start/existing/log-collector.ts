@@ -1,8 +1,9 @@
 import type { Crash } from '../../../../checker/contract/execution.ts';
 import { type Diagnosis, failed, ok, skipped } from '../../fault/diagnosis.ts';
 import { describeCrash, silentCrash } from '../../logs/crashes.ts';
+import { ForeignLog } from '../../logs/foreign/foreign-log.ts';
 import type { LogPositions } from '../../logs/log-positions.ts';
-import { ServerLog } from '../../logs/server-log.ts';
+import type { ServerLog } from '../../logs/server-log.ts';
 import { mayStop, type ServerHistory } from '../../logs/unplanned-exits.ts';
 import type { ServersUptime } from '../servers.ts';
 import { CommandLog, type NewLines } from './command-log.ts';
@@ -37,7 +38,7 @@ export class LogCollector {
         return skipped(subject, 'crashes go unnoticed: add a log command to its kind');
       }
       const log = new CommandLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
-      const reader = new ServerLog(name);
+      const reader = new ForeignLog(name, (line) => this.sink(name, line));
       try {
         this.read(reader, await log.markStart(this.positions?.commands.get(name)));
         // The previous seed may have ended with the heal of a kill.
@@ -52,7 +53,7 @@ export class LogCollector {
     return Promise.all(started);
   }
 
-  /** Passes on the lines that were logged since `start`. */
+  /** Reads the lines that were logged since `start`. */
   async collect(): Promise<void> {
     const collected = [...this.logs].map(async ([reader, log]) => {
       const { node: name } = reader;
@@ -73,10 +74,7 @@ export class LogCollector {
   private read(reader: ServerLog, { lines, hasGap }: NewLines): void {
     const { node } = reader;
     if (hasGap) this.notes.push(`the log of ${node} was rotated, so lines may be missing`);
-    for (const line of lines) {
-      this.sink(node, line);
-      reader.push(line);
-    }
+    for (const line of lines) reader.push(line);
     reader.flush();
     this.crashes.push(...reader.take('crash').map((report) => describeCrash(node, report)));
   }

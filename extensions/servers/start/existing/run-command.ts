@@ -24,6 +24,8 @@ export interface UserCommand {
 export interface CommandResult {
   /** Why it failed, with the end of its output; absent if it succeeded. */
   readonly failure?: string;
+  /** The same without its output. */
+  readonly reason?: string;
   /** Present if it exceeded its limit: whether all of its local processes are gone. */
   readonly timeout?: 'killed' | 'survived';
   readonly lines: readonly string[];
@@ -49,7 +51,7 @@ export async function runCommand(command: UserCommand, folder: string): Promise<
 export async function runToFile(command: UserCommand, output: string): Promise<CommandResult> {
   const { words, limitMs, cwd } = command;
   const [program = '', ...args] = words;
-  const file = openSync(output, 'a+');
+  const file = openSync(output, 'a+', 0o600);
   const child = spawn(program, args, {
     cwd,
     env: ENVIRONMENT,
@@ -78,7 +80,7 @@ export async function runToFile(command: UserCommand, output: string): Promise<C
   closeSync(file);
   if (reason === undefined) return { lines };
   const failure = [basename(program), reason, ...lines.slice(-LINES_QUOTED)].join(': ');
-  return { lines, failure, ...(timeout && { timeout }) };
+  return { lines, failure, reason: `${basename(program)}: ${reason}`, ...(timeout && { timeout }) };
 }
 
 function lastLines(file: number): string[] {

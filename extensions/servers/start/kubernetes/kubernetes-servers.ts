@@ -15,8 +15,9 @@ import { faultsSupportedBy, sampleFault } from '../../fault/fault-support.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../../fault/pd/pd-faults.ts';
 import { PdRoles } from '../../fault/pd/pd-roles.ts';
 import { describeCrash } from '../../logs/crashes.ts';
+import { ForeignLog } from '../../logs/foreign/foreign-log.ts';
 import type { LogPositions } from '../../logs/log-positions.ts';
-import { ServerLog } from '../../logs/server-log.ts';
+import type { ServerLog } from '../../logs/server-log.ts';
 import type { Intent, Servers, ServersUptime } from '../servers.ts';
 import { ApiServer, asUsageError, reasonOf } from './api-server.ts';
 import { chaosFor, listChaos } from './chaos-object.ts';
@@ -293,10 +294,9 @@ export class KubernetesServers implements Servers {
   }
 
   private logOf(member: Member): PodLog {
-    const log = new ServerLog(member.name);
+    const log = new ForeignLog(member.name, (line) => this.lines.push([member.name, line]));
     this.logs.push(log);
     return new PodLog(this.api, member, (line) => {
-      this.lines.push([member.name, line]);
       this.states.observeLog(member.name, line);
       log.push(line);
     });

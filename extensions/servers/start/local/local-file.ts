@@ -9,6 +9,7 @@ import {
 } from '../../../../nemesis/faults/client-failpoints.ts';
 import { parseSwitches } from '../../../../runner/settings/dimensions.ts';
 import { systemVariables } from '../../../../runner/settings/options.ts';
+import { SECURE_BOOTSTRAP } from '../../process/login.ts';
 import type { Binaries, ServerBinary } from './binaries.ts';
 import {
   goDuration,
@@ -137,6 +138,7 @@ function tidbKind(binary: ServerBinary, settings: LocalSettings, hasStores: bool
         '-P={sql}',
         '--status-host=127.0.0.1',
         '--status={status}',
+        ...SECURE_BOOTSTRAP,
       ],
       tidbConfig(binary, settings),
     ),

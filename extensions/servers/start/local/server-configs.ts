@@ -101,7 +101,6 @@ export function tikvConfig({ version }: ServerBinary, { seed = '1' }: LocalSetti
 
 export function tidbConfig({ version }: ServerBinary, { memory }: LocalSettings): string {
   return stringify({
-    socket: '',
     ...(hasFeature(version, 'temp-dir') && { 'temp-dir': '{data}/tmp' }),
     'tmp-storage-path': '{data}/tmp',
     'tmp-storage-quota': memory.tmpStorageQuotaBytes,

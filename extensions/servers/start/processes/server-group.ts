@@ -14,6 +14,7 @@ import {
   targetKindOf,
 } from '../../process/cluster-file.ts';
 import { Guard } from '../../process/guard.ts';
+import { Login } from '../../process/login.ts';
 import { createWorkFolder } from '../../process/orphans.ts';
 import {
   LOOPBACK,
@@ -41,6 +42,7 @@ export class ServerGroup {
   readonly servers: ServerProcess[] = [];
   readonly pd: PdApi | undefined;
   readonly network: ServerNetwork | undefined;
+  readonly login: Login;
   readonly root = createWorkFolder();
   private readonly guard = new Guard(this.root);
   private readonly reservations: ReservedPorts[];
@@ -53,6 +55,7 @@ export class ServerGroup {
     reserved: ReservedPorts,
   ) {
     this.reservations = [reserved];
+    this.login = new Login(file.user);
     const ports = new Map(portNames(file).map((name, i) => [name, reserved.ports[i] as number]));
     // Servers that run as another user must be able to reach their own folder.
     chmodSync(this.root, 0o711);
@@ -138,7 +141,7 @@ export class ServerGroup {
       folder,
       values: new Map([['data', folder], ['name', name], ...own, ...this.shared]),
       port: ports[Math.max(0, sql)] as number,
-      user: sql < 0 ? undefined : file.user,
+      login: sql < 0 ? undefined : this.login,
       guard,
       component: targetKindOf(kindName),
       startTimeoutMs: (file['start-timeout'] ?? START_TIMEOUT_US) / 1000,

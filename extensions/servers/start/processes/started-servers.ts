@@ -5,7 +5,6 @@ import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../../nemesis/faults/fault.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
-import { openSession } from '../../../../runner/mysql-client/open-session.ts';
 import { Interrupted } from '../../../../runner/phases/interrupted.ts';
 import type { Address } from '../../../../runner/settings/address.ts';
 import type { HealthProbe } from '../../connect/health-probe.ts';
@@ -148,6 +147,10 @@ export class StartedServers implements Servers {
     return this.servers.map(({ probe }) => probe);
   }
 
+  get password(): string {
+    return this.group.login.password;
+  }
+
   get processes(): readonly ServerProcess[] {
     return this.group.servers;
   }
@@ -254,6 +257,9 @@ export class StartedServers implements Servers {
       await Promise.all(group.map((server) => this.startFirst(server, opening)));
       if (this.pd && group[0]?.setup.component === 'pd') await untilPdServes(this.pd, over);
     }
+    const { refusal } = this.group.login;
+    if (refusal)
+      opening.say(`warning: every user of this machine can log in to the server: ${refusal}`);
     const stores = this.nodes.filter(({ kind }) => kind === 'tikv').length;
     if (this.pd !== undefined && stores > 1) await untilReplicated(this.pd, stores, over);
     const { pd, address } = this;
@@ -277,7 +283,7 @@ export class StartedServers implements Servers {
 
   private connect(port = this.address.servers[0]?.port ?? 0): Promise<Session> {
     const limits = { connectTimeout: SET_UP_LIMIT_MS, statementTimeout: SET_UP_LIMIT_MS };
-    return openSession(port, this.file.user, limits);
+    return this.group.login.open(port, limits);
   }
 }
 
