@@ -29,6 +29,7 @@ const SINCE = {
   tidb_mem_oom_action: [6, 1],
   tidb_enable_tmp_storage_on_oom: [6, 3],
   tidb_server_memory_limit: [6, 4],
+  tidb_hash_join_version: [8, 5],
   'temp-dir': [6, 3],
   'reserve-raft-space': [6, 5],
 } as const satisfies Readonly<Record<string, ReleaseLine>>;
@@ -39,17 +40,17 @@ export function dependsOnRelease(name: string): name is ReleaseFeature {
   return name in SINCE;
 }
 
-/** @param version undefined for a build without one, which is taken for master */
 export function hasFeature(version: string | undefined, feature: ReleaseFeature): boolean {
-  return version === undefined || atLeast(version, SINCE[feature]);
+  return atLeast(version, SINCE[feature]);
 }
 
 export function firstReleaseWith(feature: ReleaseFeature): string {
   return `v${SINCE[feature].join('.')}`;
 }
 
-/** Whether a version such as `v6.5.0` is at least `major.minor`. */
-export function atLeast(version: string, [major, minor]: ReleaseLine): boolean {
+/** Whether a version such as `v6.5.0` is at least `major.minor`. Any other is taken for master. */
+export function atLeast(version: string | undefined, [major, minor]: ReleaseLine): boolean {
+  if (!namesRelease(version)) return true;
   const [own, ownMinor] = releaseLineOf(version);
   return own > major || (own === major && ownMinor >= minor);
 }
@@ -90,14 +91,17 @@ export function fixOf(
 
 const PATCH = /\d+\.\d+\.(\d+)/;
 
-/** A plain `go build` of v8.5 or master reports `v8.4.0-this-is-a-placeholder`. */
+/**
+ * A build in a clone without tags reports the hash of its commit, and a plain `go build` of v8.5 or
+ * master `v8.4.0-this-is-a-placeholder`.
+ */
 function namesRelease(version: string | undefined): version is string {
-  return version !== undefined && PATCH.test(version) && !version.includes('placeholder');
+  return version !== undefined && /\d\.\d/.test(version) && !version.includes('placeholder');
 }
 
 function isFrom(version: string, first: string): boolean {
   if (!isSameReleaseLine(version, first)) return atLeast(version, releaseLineOf(first));
-  return Number(PATCH.exec(version)?.[1]) >= Number(PATCH.exec(first)?.[1]);
+  return Number(PATCH.exec(version)?.[1] ?? 0) >= Number(PATCH.exec(first)?.[1]);
 }
 
 /** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
@@ -107,5 +111,5 @@ export function cancelsWithoutPanic(version: string | undefined): boolean {
 
 /** Before v6.4, `MEM` and `DISK` in PROCESSLIST are those of a session's latest statement. */
 export function listsSessionTrackers(version: string | undefined): boolean {
-  return !namesRelease(version) || hasFeature(version, 'session trackers');
+  return hasFeature(version, 'session trackers');
 }

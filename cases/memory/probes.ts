@@ -24,7 +24,25 @@ const SETUP = [
 const WIDE = "CONCAT(id, REPEAT('x', 4000))";
 const SPILL_QUOTA_BYTES = 4 * 2 ** 20;
 const REFERENCE_LIMIT_US = 10 * SECOND_US;
-const SMALL_CHUNKS = ['SET tidb_max_chunk_size = 32', 'SET tidb_executor_concurrency = 1'];
+
+type Variables = Readonly<Record<string, string | number>>;
+
+const JOIN_VERSION = 'tidb_hash_join_version';
+
+/** Every variable on which a probe depends is set, because the defaults differ between releases. */
+const SERIAL: Variables = {
+  tidb_max_chunk_size: 32,
+  tidb_executor_concurrency: 1,
+  tidb_projection_concurrency: -1,
+  tidb_hashagg_partial_concurrency: 1,
+  tidb_hashagg_final_concurrency: 1,
+  tidb_track_aggregate_memory_usage: 'ON',
+  [JOIN_VERSION]: "'legacy'",
+  tidb_hash_join_concurrency: 1,
+};
+
+/** It has a partition for each worker, and spills only if it has several (`hash_join_v2.go`). */
+const NEWER_JOIN: Variables = { [JOIN_VERSION]: "'optimized'", tidb_hash_join_concurrency: 4 };
 
 /**
  * TiDB spills an operator that holds a fifth of the quota, or less (`hasEnoughDataToSpill`). These
@@ -43,6 +61,29 @@ const OTHERS_THAT_SPILL = [
   `WITH w AS (SELECT id, ${WIDE} AS s FROM probe) SELECT MAX(s) > '' FROM w UNION ALL SELECT MIN(s) > '' FROM w`,
 ];
 
+interface SpillProbe {
+  readonly name: string;
+  readonly operator: string;
+  readonly sql: string;
+  readonly settings: readonly string[];
+}
+
+/** @param offered the variables that the server has, and that the user has not set */
+export function spillProbes(offered: ReadonlySet<string>): SpillProbe[] {
+  return Object.entries(SPILLING).flatMap(([operator, sql]) => {
+    const probe = { name: operator, operator, sql, settings: settingsOf(SERIAL, offered) };
+    if (operator !== 'HashJoin' || !offered.has(JOIN_VERSION)) return probe;
+    const settings = settingsOf({ ...SERIAL, ...NEWER_JOIN }, offered);
+    return [probe, { ...probe, name: 'the optimized HashJoin', settings }];
+  });
+}
+
+function settingsOf(variables: Variables, offered: ReadonlySet<string>): string[] {
+  return Object.entries(variables)
+    .filter(([name]) => offered.has(name))
+    .map(([name, value]) => `SET ${name} = ${value}`);
+}
+
 /** The largest statement is neither the oldest nor the newest. */
 const HELD_ROWS = [512, 4096, 512];
 
@@ -60,14 +101,15 @@ const MIN_SIZE = 'SET GLOBAL tidb_server_memory_limit_sess_min_size';
 export async function runProbes(
   runner: ScenarioRunner,
   server: ServerAccess,
+  offered: ReadonlySet<string>,
   report: (record: ExecutionRecord) => void,
 ): Promise<string> {
   const records = new Map<string, ExecutionRecord | undefined>();
   const isPinned = (name: string): boolean => server.fixed?.has(name) === true;
   const canSpill = !isPinned(SPILL_VARIABLE) && !isPinned(TMP_STORAGE_QUOTA);
-  for (const [operator, sql] of Object.entries(SPILLING)) {
-    const probe = canSpill ? probeSpill(runner, operator, sql) : undefined;
-    records.set(`the spill of ${operator}`, await probe?.catch(ignoreFailure));
+  for (const probe of spillProbes(offered)) {
+    const probing = canSpill ? probeSpill(runner, probe) : undefined;
+    records.set(`the spill of ${probe.name}`, await probing?.catch(ignoreFailure));
   }
   const hasLimit = server.events.includes('server limit');
   const seen = hasLimit && (await probeServerLimit(runner, server).catch(ignoreFailure));
@@ -75,7 +117,7 @@ export async function runProbes(
   records.set('the victim of the server limit', ofLimit);
   const disabled = isPinned(SPILL_VARIABLE)
     ? []
-    : await probeWithoutSpills(runner).catch(ignoreFailure);
+    : await probeWithoutSpills(runner, settingsOf(SERIAL, offered)).catch(ignoreFailure);
   for (const record of [...records.values(), ...(disabled ?? [])])
     if (record && judge(record).length > 0) report(record);
   records.set('the operators without spilling', disabled?.[0]);
@@ -87,11 +129,10 @@ export async function runProbes(
 
 async function probeSpill(
   runner: ScenarioRunner,
-  operator: string,
-  sql: string,
+  { operator, sql, settings }: SpillProbe,
 ): Promise<ExecutionRecord | undefined> {
   const quotaBytes = SPILL_QUOTA_BYTES;
-  const scenario: Scenario = { setup: SETUP, settings: SMALL_CHUNKS, past: [], sql, quotaBytes };
+  const scenario: Scenario = { setup: SETUP, settings, past: [], sql, quotaBytes };
   const explained = await runner.explain({ ...scenario, mustSpill: operator });
   if (!explained.operators.includes(operator)) return undefined;
   const reference = await runner.reference(explained, REFERENCE_LIMIT_US);
@@ -100,12 +141,15 @@ async function probeSpill(
 }
 
 /** Resolves to the last execution of each statement, which is under pressure unless it fails. */
-async function probeWithoutSpills(runner: ScenarioRunner): Promise<ExecutionRecord[]> {
+async function probeWithoutSpills(
+  runner: ScenarioRunner,
+  settings: readonly string[],
+): Promise<ExecutionRecord[]> {
   const quotaBytes = SPILL_QUOTA_BYTES;
   const server = { globals: [SPILLS_OFF] };
   const records: ExecutionRecord[] = [];
   for (const sql of [...Object.values(SPILLING), ...OTHERS_THAT_SPILL]) {
-    const scenario = { setup: SETUP, settings: SMALL_CHUNKS, past: [], sql, quotaBytes, server };
+    const scenario = { setup: SETUP, settings, past: [], sql, quotaBytes, server };
     const reference = await runner.reference(await runner.explain(scenario), REFERENCE_LIMIT_US);
     const hasFailed = reference.observed.result === undefined;
     records.push((hasFailed ? reference : await runner.execute(reference, { quotaBytes })).record);

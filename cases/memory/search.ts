@@ -143,7 +143,10 @@ export class MemorySearch extends CaseClient {
   private async probe(): Promise<void> {
     const { ctx, runner, server, profile } = this;
     if (ctx.isVirtual || profile.isSmall || profile.isBasic || !server.configure) return;
-    ctx.log(await runProbes(runner, server, (record) => this.report(record, ctx.nowUs())));
+    const { variables } = this.offers ?? (await this.readOffers());
+    ctx.log(
+      await runProbes(runner, server, variables, (record) => this.report(record, ctx.nowUs())),
+    );
   }
 
   private endRound(): void {

@@ -1,4 +1,5 @@
 import { cached } from '../../base/cached.ts';
+import { firstReleaseWith, listsSessionTrackers } from '../../base/releases.ts';
 import { formatSize } from '../../base/size.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import { CheckGuard } from '../../rules/guard.ts';
@@ -95,7 +96,14 @@ const ALL_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
 /** The simulation has checks of its own with these names, so only real servers decide them here. */
 const OF_ACCOUNTING: readonly ContractCheck[] = ['quota.audit', 'quota.tmp-storage'];
 
-const NO_PROCESSLIST = 'the tracked memory of no session could be read from PROCESSLIST';
+/** Why the trackers of a real server were not read after an execution. */
+function auditObstacle({ hasWriteBuffer }: ExecutionRecord, version: string | undefined): string {
+  if (!listsSessionTrackers(version))
+    return `PROCESSLIST shows a session's tracked memory only from ${firstReleaseWith('session trackers')}`;
+  return hasWriteBuffer
+    ? 'a transaction keeps the tracked memory of its writes and locks'
+    : 'the tracked memory of the session could not be read from PROCESSLIST';
+}
 
 export const CONTRACT_CHECKS = ALL_CHECKS.filter((check) => !OF_ACCOUNTING.includes(check));
 
@@ -124,8 +132,8 @@ export class ContractChecker {
   readonly guard = new CheckGuard();
   private readonly examined = new Map<string, number>();
   private readonly skipped = new Map<string, number>();
-  /** Whether the trackers of a real server were to be read, successfully or not. */
-  private isAudited = false;
+  /** For the executions after which the trackers of a real server were to be read. */
+  private readonly auditObstacles = new Set<string>();
   /** The first execution of each signature. */
   private readonly firsts = new Map<
     string,
@@ -178,7 +186,8 @@ export class ContractChecker {
       const hasViolation = violations.some(({ rule }) => checkOf(rule) === check);
       const isSkipped = !hasViolation && canSkip(check) && SKIPS[check](record);
       const counts = isSkipped ? this.skipped : this.examined;
-      if (check === 'quota.audit' && record.accounting) this.isAudited = true;
+      if (check === 'quota.audit' && record.accounting && !EXAMINES[check](record))
+        this.auditObstacles.add(auditObstacle(record, this.expectations.version));
       if (hasViolation || isSkipped || EXAMINES[check](record))
         counts.set(check, (counts.get(check) ?? 0) + 1);
     }
@@ -233,7 +242,8 @@ export class ContractChecker {
       const cause = this.undecided.get(check);
       if (cause !== undefined) collector.inconclusive(cause);
       const isVisible = sources === undefined || noteSources(collector, check, sources);
-      if (check === 'quota.audit' && !this.examined.has(check)) collector.note = NO_PROCESSLIST;
+      if (check === 'quota.audit' && !this.examined.has(check))
+        collector.note = [...this.auditObstacles].join('; ');
       this.report(collector, check, all);
       return isVisible ? (this.examined.get(check) ?? 0) : 0;
     };
@@ -241,7 +251,7 @@ export class ContractChecker {
     const isShown = (check: ContractCheck): boolean =>
       CONTRACT_CHECKS.includes(check) ||
       this.examined.has(check) ||
-      (check === 'quota.audit' && this.isAudited);
+      (check === 'quota.audit' && this.auditObstacles.size > 0);
     return ALL_CHECKS.filter(isShown)
       .map((check) => runCheck(defineCheck(check, decide), check))
       .map(({ rules: _, ...result }) => result);

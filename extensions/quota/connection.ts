@@ -34,6 +34,7 @@ export function withAdvice(error: Overdue['error']): string {
 /** The connection on which the user's statements run, one at a time. */
 export class Connection extends RealConnection {
   readonly session: SupervisedSession;
+  protected override readonly isAudited = false;
 
   /**
    * @param tag a comment before each statement. It proves that an entry of the process list is

@@ -21,7 +21,7 @@ import { entryOf } from '../../../runner/signatures/entry.ts';
 import { type LabelledFinding, labelByScripts } from './by-script.ts';
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
-import { ISOLATING_STATEMENTS } from './isolating-statements.ts';
+import { isolatingStatements } from './isolating-statements.ts';
 import { labelledResult } from './labelled-result.ts';
 import { withOneDegradationPerOperator } from './related-degradations.ts';
 import { repeatRun, violationsIn } from './repeat-run.ts';
@@ -128,11 +128,12 @@ class Comparison {
   ): Promise<ContractFinding[]> {
     const { request, samples, result } = this;
     const { expectedFindings } = request.options;
+    const { build, base } = this.input.builds;
     const checker = new ContractChecker({ expectedFindings, version: this.input.version });
     this.statements = await findDegradations(samples.healthyStatements, {
       ...clock,
       pairs,
-      first: this.hasFullSearch ? ISOLATING_STATEMENTS : [],
+      first: this.hasFullSearch ? isolatingStatements(build.version, base.version) : [],
       found: (record) => samples.add(record, checker.add(record, result.simulatedUs)),
     });
     if (this.statements > 0)

@@ -3,6 +3,7 @@
  * In a generated statement the rows of a reader often outweigh a hash table or a write buffer, so
  * counting that twice, or not at all, changes its quota too little to be seen.
  */
+import { hasFeature } from '../../../base/releases.ts';
 import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 
@@ -34,11 +35,6 @@ type Isolating = readonly [sql: string, ...variables: string[]];
 const QUERIES: readonly Isolating[] = [
   [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`],
   [`SELECT /*+ HASH_JOIN(a, b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`],
-  [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`, "tidb_hash_join_version = 'optimized'"],
-  [
-    `SELECT /*+ HASH_JOIN(a, b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
-    "tidb_hash_join_version = 'optimized'",
-  ],
   [
     `SELECT /*+ INL_JOIN(b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
     'tidb_index_join_batch_size = 1024',
@@ -118,7 +114,18 @@ function scenarioOf([sql, ...variables]: Isolating, past: readonly string[]): Sc
   return { setup: SETUP, settings, past, sql, quotaBytes: AMPLE_QUOTA_BYTES };
 }
 
-export const ISOLATING_STATEMENTS: readonly Scenario[] = [
-  ...[...QUERIES, ...STREAMING, ...REOPENED, ...CLOSED].map((query) => scenarioOf(query, [])),
-  ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
-];
+/** The default is the older join in v8.5 and the newer on master, so each is chosen by name. */
+function withEachJoin(query: Isolating): Isolating[] {
+  if (!query[0].includes('+ HASH_JOIN(')) return [query];
+  return ['legacy', 'optimized'].map((name) => [...query, `tidb_hash_join_version = '${name}'`]);
+}
+
+/** @param versions those of both builds, undefined for master */
+export function isolatingStatements(...versions: readonly (string | undefined)[]): Scenario[] {
+  const queries = [...QUERIES, ...STREAMING, ...REOPENED, ...CLOSED];
+  const hasTwoJoins = versions.every((version) => hasFeature(version, 'tidb_hash_join_version'));
+  return [
+    ...(hasTwoJoins ? queries.flatMap(withEachJoin) : queries).map((one) => scenarioOf(one, [])),
+    ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
+  ];
+}

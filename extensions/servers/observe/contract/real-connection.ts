@@ -38,6 +38,8 @@ export class RealConnection implements ObservedConnection {
   readonly id: string;
   /** Whether the executor is running a statement on it. */
   isMeasuring = false;
+  /** Whether PROCESSLIST is asked what it has kept, which takes a second session. */
+  protected readonly isAudited: boolean = true;
   /** In a dump, the workers of ANALYZE cannot be told from the server's own statements. */
   private hasHiddenWorkers = false;
 
@@ -114,7 +116,10 @@ export class RealConnection implements ObservedConnection {
     const readUsage = reader && (await watchUsage(reader, text).catch(ignoreFailure));
     // A transaction keeps its writes and locks until its end.
     const readKept =
-      reader && !hasWriteBuffer && (await watchSession(reader, this.id, observer.node.version));
+      reader &&
+      this.isAudited &&
+      !hasWriteBuffer &&
+      (await watchSession(reader, this.id, observer.node.version));
     await applyLimits().catch((error: unknown) => {
       reader?.close();
       throw error;
@@ -135,7 +140,7 @@ export class RealConnection implements ObservedConnection {
       return {
         quotaBytes,
         enforcement,
-        accounting,
+        ...(this.isAudited && { accounting }),
         ...usage,
         ...(hasWriteBuffer && { hasWriteBuffer }),
         ...(liveMemory && { liveMemory }),
