@@ -49,7 +49,10 @@ test.each<[string, readonly string[]]>([
   ['a recovered panic', [entry('worker panic', { conn: '9', err: SECRET, sql: SECRET, stack })]],
   ['a formatted panic', [entry(`f panic, ${SECRET}, stack is ${STACK.join('\n')}`, {})]],
   ['an inconsistency', [entry('admin check found data inconsistency', { row: SECRET, stack })]],
-  ['our ID after a restart', [entry('Welcome to TiDB.', {}, 'INFO', 600_000), failure(OWN, 601_000)]],
+  [
+    'our ID after a restart',
+    [entry('Welcome to TiDB.', {}, 'INFO', 600_000), failure(OWN, 601_000)],
+  ],
   ['our ID before we had it', [failure(OWN, -60_000)]],
 ])('no value of %s is saved or reported', (_, lines) => {
   const { log, saved } = read(lines);
