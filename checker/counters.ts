@@ -14,6 +14,43 @@ export function addCounters<Counted extends Counters>(parts: Iterable<Counted>):
   return sums as Partial<Counted>;
 }
 
+/** A sum of counters that grows one part at a time. */
+export class CounterSum<Counted extends Counters = Readonly<Record<string, number>>> {
+  /** The number of parts. */
+  parts = 0;
+  private readonly sums: Sums = {};
+
+  add(part: Counted): void {
+    this.parts++;
+    addTo(this.sums, part);
+  }
+
+  get total(): Counted {
+    return structuredClone(this.sums) as Counted;
+  }
+}
+
+/** How often each name has been added. */
+export class NameCounts {
+  private readonly counts = new Map<string, number>();
+
+  add(name: string, times = 1): void {
+    this.counts.set(name, this.of(name) + times);
+  }
+
+  of(name: string): number {
+    return this.counts.get(name) ?? 0;
+  }
+
+  names(): string[] {
+    return [...this.counts.keys()];
+  }
+
+  toRecord(): Record<string, number> {
+    return Object.fromEntries(this.counts);
+  }
+}
+
 function addTo(sums: Sums, counters: Counters): void {
   for (const [name, value] of Object.entries(counters)) {
     if (value === undefined) continue;
@@ -29,9 +66,9 @@ function addTo(sums: Sums, counters: Counters): void {
 
 /** How often each name occurs. */
 export function countNames(names: Iterable<string>): Readonly<Record<string, number>> {
-  const counts = new Map<string, number>();
-  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return Object.fromEntries(counts);
+  const counts = new NameCounts();
+  for (const name of names) counts.add(name);
+  return counts.toRecord();
 }
 
 /** The sum of a group of counts. */

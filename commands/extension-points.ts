@@ -65,6 +65,8 @@ export interface ExtensionPoints {
   readonly serverSoaks: {
     supportedByServers(swarm: Swarm, start: SoakStart): Promise<Swarm>;
     readonly onTarget: OptionsOnServers;
+    /** The paths of the files that make up the servers under test, by name. */
+    programsOf(pins: Swarm['pins']): Record<string, string>;
     /** Heals the faults that killed workers have left on servers that outlive the soak. */
     undoLeftovers(say: (text: string) => void): Promise<unknown>;
   };

@@ -12,6 +12,6 @@ export type { Reproduction } from '../reports/model/reproduction.ts';
 export type { RunSummary } from '../reports/model/run-summary.ts';
 export type { ShrinkReport } from '../reports/model/shrink-report.ts';
 export type { ReplayAnswer } from '../runner/run/replay.ts';
-export type { SeedResult } from '../runner/soak/folder/results-log.ts';
+export type { SeedResult } from '../runner/soak/folder/seed-result.ts';
 export type { SoakReport } from '../runner/soak/summary/soak-report.ts';
 export type { CheckReport } from './check/check-command.ts';

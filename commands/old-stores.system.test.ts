@@ -7,7 +7,6 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { outOf, resolve } from '../runner/request/resolve.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
-import { ResultsLog, readResultsLog } from '../runner/soak/folder/results-log.ts';
 import { findRun } from '../runner/soak/results-folder/find-run.ts';
 import { readStore } from '../runner/soak/results-folder/read-store.ts';
 import { RunFolder } from '../runner/store/run-folder.ts';
@@ -16,6 +15,7 @@ import { TRACE_VERSION } from '../runner/store/version.ts';
 import { wavetankIn } from '../testing/commands/command-line.ts';
 import { PROGRAM } from '../testing/commands/program.ts';
 import { temporaryFolder } from '../testing/commands/temporary-folder.ts';
+import { readResultsLog } from '../testing/samples/sample-soak.ts';
 import { resolveSoak } from './soak/resolve-soak.ts';
 
 /** A store that version 0.1.0 wrote before runs had a trace version, unchanged since. */
@@ -48,11 +48,11 @@ describe('a store written before traces had a version', () => {
   });
 
   test('can be resumed: a soak has its plan and its results', async () => {
-    const { folder, seeds } = await resolveSoak(undefined, { resume: 'last', out: OUT });
-    expect(seeds).toEqual(['3', '4', '5']);
-    const ledger = new ResultsLog(folder.file('ledger.ndjson'));
-    ledger.close();
-    expect(ledger.results.map(({ outcome }) => outcome)).toEqual(['valid', 'invalid', 'valid']);
+    const flags = { resume: 'last', out: OUT };
+    await expect(resolveSoak(undefined, flags)).rejects.toThrow('has run all its seeds');
+    const { folder } = await resolveSoak(undefined, { ...flags, seeds: '3..6' });
+    const results = readResultsLog(folder.file('ledger.ndjson'));
+    expect(results.map(({ outcome }) => outcome)).toEqual(['valid', 'invalid', 'valid']);
   });
 
   test('is run again, and replay says whether the same check fails', async () => {

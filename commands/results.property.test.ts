@@ -122,7 +122,7 @@ test('a soak names its target, adds up and fits 80 columns', () => {
     const { summary } = githubNoteOfSoak(report);
     const total = sum(results.map(({ coverage }) => coverage?.breaches.total ?? 0));
     const text = renderSoakText(report, TERMINAL);
-    const others = [renderSoakJunit(report, results), summary];
+    const others = [[...renderSoakJunit(report, results)].join(''), summary];
     expectReadable(text, others, isSeeded ? [name, DEFECT] : [name]);
     expectSum(renderSoakText(report, VERBOSE), total);
     expect(sum(numbersIn(/^[\d,]+ valid, .*/m.exec(text)?.[0]))).toBe(results.length);

@@ -10,8 +10,8 @@ import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
 import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { comparedSoak } from '../../runner/soak/nights/compared-soak.ts';
 import { readFigures, sampledSeeds } from '../../runner/soak/nights/soak-figures.ts';
+import { readSoak } from '../../runner/soak/state/read-soak.ts';
 import { findResult, type SavedResult } from './find-result.ts';
-import { readSoak } from './soak-state.ts';
 import { type Notify, savePage } from './write-page.ts';
 
 const KINDS: Readonly<Record<SavedResult['kind'], string>> = {
@@ -55,9 +55,10 @@ function readSide(
     return { result: comparedRun(report), charts: chartedRun(report) };
   }
   const folder = SoakFolder.open(path);
-  const { state, report, results } = readSoak(folder);
-  if (state !== 'ended') notify(unfinished);
+  const { status, report, log } = readSoak(folder);
+  if (status === 'running' || status === 'killed') notify(unfinished);
   // The history of a workflow has the summaries of a soak, but not its results log.
-  const runs = results.length > 0 ? sampledSeeds(results) : (readFigures(folder) ?? []);
+  const results = log();
+  const runs = results.size > 0 ? sampledSeeds(results) : (readFigures(folder) ?? []);
   return { result: comparedSoak(folder, report, runs) };
 }

@@ -6,8 +6,9 @@ import { renderQuotaHtml } from '../../reports/html/quota-html.ts';
 import { oneLine } from '../../reports/terminal/terminal.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
-import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
-import { INDEX, writeIndex } from '../../runner/soak/results-folder/write-index.ts';
+import { INDEX, SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import { writeIndex } from '../../runner/soak/results-folder/write-index.ts';
+import { readSoak } from '../../runner/soak/state/read-soak.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
@@ -17,7 +18,6 @@ import { StoreError } from '../../runner/store/store-error.ts';
 import { reproductionPage } from '../reproduce/write-reproduction.ts';
 import { renderSoakPage } from '../soak/soak-page.ts';
 import type { SavedResult } from './find-result.ts';
-import { readSoak } from './soak-state.ts';
 
 /** The page of a run of another trace version, beside its original one. */
 const RENDERED_AGAIN = 'report-current.html';
@@ -70,14 +70,17 @@ function describeKilled(folder: string, status: RunStatus): string {
 function soakPage(path: string, notify: Notify): string {
   const folder = SoakFolder.open(path);
   const page = folder.file(SOAK_FILES.page);
-  const { state, report, results } = readSoak(folder);
-  if (state === 'running') {
+  const { status, report, summary } = readSoak(folder);
+  if (status === 'running') {
     notify('this soak is still in progress; its page reloads until it ends');
     // Only the soak itself knows its running seeds.
-    return existsSync(page) ? page : savePage(page, renderSoakPage(report, results, []), notify);
+    return existsSync(page) ? page : savePage(page, renderSoakPage(report, summary(), []), notify);
   }
-  if (state === 'killed') notify(`this soak was killed. To continue it: ${report.resume}`);
-  return savePage(page, renderSoakPage(report, results), notify);
+  const verdict = `it is ${report.verdict}: ${oneLine(report.cause)}`;
+  if (status === 'killed') notify(`this soak was killed. To continue it: ${report.resume}`);
+  if (status === 'damaged' || (status === 'killed' && report.verdict === 'invalid'))
+    notify(verdict);
+  return savePage(page, renderSoakPage(report, summary()), notify);
 }
 
 /** Falls back to a temporary folder, because an archived run may be read-only. */

@@ -7,10 +7,11 @@ import { run } from '../../runner/run/run.ts';
 import { recoverFinding, type SeedRunner } from '../../runner/soak/execution/run-seed.ts';
 import { soak } from '../../runner/soak/execution/soak.ts';
 import { SILENT_SOAK } from '../../runner/soak/execution/soak-progress.ts';
-import { withLateTraces } from '../../runner/soak/folder/late-traces.ts';
-import { readResultsLog } from '../../runner/soak/folder/results-log.ts';
+import { logLateTraces } from '../../runner/soak/folder/late-traces.ts';
+import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { sampleEnd } from '../../testing/samples/sample-soak.ts';
 import { buildProgram } from '../program.ts';
 import { examineFailures } from './examine-failures.ts';
 import { type EndedSoak, saveSoakReport } from './report-soak.ts';
@@ -56,8 +57,9 @@ test('a cause that is traced after the last seed joins its symptoms into one fai
   expect(saved.failures).toEqual(failures);
 
   // A resumed or merged soak has only the log, and finds nothing to add to it.
-  const results = readResultsLog(folder.file(SOAK_FILES.results));
-  expect(saveSoakReport({ ...ended, end: { ...ended.end, results } }).failures).toEqual(failures);
-  const runs = results.map(({ runDir }) => runDir);
-  expect(withLateTraces(folder, results, runs)).toBeUndefined();
+  const log = new ResultsLog(folder.file(SOAK_FILES.results));
+  const end = { ...sampleEnd(log), log };
+  expect(saveSoakReport({ ...ended, end }).failures).toEqual(failures);
+  const runs = [...log].map(({ runDir }) => runDir);
+  expect(logLateTraces(folder, log, runs)).toBe(false);
 });

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { withLateTraces } from '../../runner/soak/folder/late-traces.ts';
+import { logLateTraces } from '../../runner/soak/folder/late-traces.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { type EndedSoak, saveSoakReport } from './report-soak.ts';
 import type { ShrinkFailures } from './shrink-failures.ts';
 
@@ -9,13 +10,16 @@ interface Examination extends Pick<ShrinkFailures, 'jobs' | 'stop' | 'say'> {
   readonly shrinks: boolean;
 }
 
-interface SavedSoak {
+interface ReportedSoak {
   readonly ended: EndedSoak;
   readonly report: SoakReport;
 }
 
 /** Replays and shrinks the failures of a simulated soak, and saves what that adds to its report. */
-export async function examineFailures(saved: SavedSoak, request: Examination): Promise<SoakReport> {
+export async function examineFailures(
+  saved: ReportedSoak,
+  request: Examination,
+): Promise<SoakReport> {
   const startedMs = performance.now();
   const { ended, report } = await traceFailures(saved, request);
   if (!request.shrinks) return report;
@@ -30,7 +34,7 @@ export async function examineFailures(saved: SavedSoak, request: Examination): P
 }
 
 /** A traced cause can regroup the failures, whose new examples are then traced in turn. */
-async function traceFailures(saved: SavedSoak, request: Examination): Promise<SavedSoak> {
+async function traceFailures(saved: ReportedSoak, request: Examination): Promise<ReportedSoak> {
   const { traceRuns } = await import('../shared/trace-runs.ts');
   const tried = new Set<string>();
   let { ended, report } = saved;
@@ -40,9 +44,9 @@ async function traceFailures(saved: SavedSoak, request: Examination): Promise<Sa
     for (const run of runs) tried.add(run);
     const paths = runs.map((run) => join(folder.path, run));
     await traceRuns(paths, () => request.stop.aborted, request.isQuiet);
-    const results = withLateTraces(folder, end.results, runs);
-    if (results === undefined) return { ended, report };
-    ended = { ...ended, end: { ...end, results } };
+    const { log } = end;
+    if (!logLateTraces(folder, log, runs)) return { ended, report };
+    ended = { ...ended, end: { ...end, summary: new SoakSummary(log), logBytes: log.bytes } };
     report = saveSoakReport(ended);
   }
 }

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SoakSoFar } from '../../runner/soak/execution/soak.ts';
-import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
-import { INDEX } from '../../runner/soak/results-folder/write-index.ts';
+import { INDEX, SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { historyBefore, type SoakHistory } from '../../runner/soak/summary/soak-history.ts';
 import { composeSoakReport } from '../../runner/soak/summary/soak-report.ts';
 import type { EndedSoak } from './report-soak.ts';
@@ -14,7 +13,7 @@ const INTERVAL = { leastMs: 5000, mostMs: 60_000 };
 const PAUSE_FACTOR = 20;
 
 /** The soak whose page is kept up to date. */
-export type LiveSoak = Omit<EndedSoak, 'end' | 'seeds'>;
+export type LiveSoak = Omit<EndedSoak, 'end'>;
 
 /** Rewrites the page of a running soak until the returned function is called. */
 export function keepPageUpdated(
@@ -46,10 +45,9 @@ function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: Soak
   // The page does not show how many seeds are left, and counting a million takes long.
   const report = composeSoakReport({
     ...soak,
-    seeds: [],
-    end: { ...end, ending: 'time' },
+    end: { ...end, ending: 'time', seedsWithoutResult: 0 },
     index,
     history,
   });
-  soak.folder.write(SOAK_FILES.page, renderSoakPage(report, end.results, running));
+  soak.folder.write(SOAK_FILES.page, renderSoakPage(report, end.summary, running));
 }

@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { SOAK_FILES, SoakFolder, type SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
 import { SHARD, seedsOf } from '../../runner/soak/folder/soak-seeds.ts';
+import type { SoakEnding } from '../../runner/soak/summary/soak-end.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
-import { sampleResult } from '../../testing/samples/sample-soak.ts';
+import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 
 const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS };
@@ -22,14 +23,15 @@ afterEach(() => rmSync(out, { recursive: true }));
 /** The folder of one shard of seeds 1 to 4. */
 function shardFolder(
   shard: string,
-  ending: string,
+  ending: SoakEnding | '',
   results: readonly SeedResult[],
   plan = PLAN,
 ): string {
   const path = join(out, shard.replace('/', '-of-'));
-  const folder = SoakFolder.create(out, path, plan, '1..4', SHARD.parse(shard));
+  const folder = SoakFolder.create(out, path, plan, '1..4', { shard: SHARD.parse(shard) });
   folder.write(SOAK_FILES.results, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
-  if (ending !== '') folder.write(SOAK_FILES.summary, JSON.stringify({ ending }));
+  if (ending !== '')
+    folder.write(SOAK_FILES.summary, JSON.stringify(sampleSoakReport(results, { ending })));
   return path;
 }
 
@@ -61,7 +63,7 @@ describe('merged shards form one soak', () => {
     writeFileSync(join(shards[0] ?? '', runDir, 'run.json'), '{}');
     const { folder, end } = mergeSoaks(shards, out, undefined);
     expect(end.missing).toEqual([]);
-    expect(end.results.map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
+    expect([...end.log].map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
       '1 valid',
       '2 valid',
       '3 invalid',
@@ -88,19 +90,15 @@ describe('merged shards form one soak', () => {
     writeFileSync(join(first, runDir, 'run.json'), '{"case":"/machine/chaos/jobs.ts"}');
     const { folder, end } = mergeSoaks(shards, out, undefined);
     const here = join(process.cwd(), 'chaos', 'jobs.ts');
-    expect(end.results[0]?.command).toBe(`wavetank run ${here} --seed=1`);
+    expect(end.log.get('1')?.command).toBe(`wavetank run ${here} --seed=1`);
     const moved = readFileSync(join(folder.path, runDir, 'run.json'), 'utf8');
     expect(JSON.parse(moved)).toEqual({ case: here });
   });
 
-  test('also with the 200,000 seeds of a night', () => {
-    const results = Array.from({ length: 200_000 }, (_, i) => ({ seed: `${i}`, soakSeconds: i }));
-    const { end } = mergeSoaks(
-      [shardFolder('1/1', 'time', results as SeedResult[])],
-      out,
-      undefined,
-    );
-    expect([end.results.length, end.wallSeconds]).toEqual([200_000, 199_999]);
+  test('that is incomplete if complete shards have not run every planned seed', () => {
+    const shard = shardFolder('1/1', 'complete', [sampleResult('1'), sampleResult('2')]);
+    const { end } = mergeSoaks([shard], out, undefined);
+    expect(end).toMatchObject({ ending: 'stopped', seedsWithoutResult: 2 });
   });
 
   test('that is incomplete if a shard is missing or was killed', () => {

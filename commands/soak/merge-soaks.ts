@@ -1,24 +1,20 @@
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
-import type { SoakEnd, SoakEnding } from '../../runner/soak/execution/soak.ts';
+import type { LoggedEnd } from '../../runner/soak/execution/soak.ts';
+import { firstChanged } from '../../runner/soak/folder/digests.ts';
 import { differenceOf, sourceRenames } from '../../runner/soak/folder/plan-files.ts';
 import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
-import {
-  appendResults,
-  elapsedSeconds,
-  readResultsLog,
-  sortBySeed,
-  worstPerSeed,
-} from '../../runner/soak/folder/results-log.ts';
+import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { formatShard } from '../../runner/soak/folder/soak-seeds.ts';
-import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { endOf, plannedSeeds, readSoakState } from '../../runner/soak/state/soak-state.ts';
+import { ENDINGS, type SoakEnd } from '../../runner/soak/summary/soak-end.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /** The combined result of several shards. */
 export interface MergedSoak {
   readonly folder: SoakFolder;
-  readonly end: SoakEnd;
+  readonly end: LoggedEnd;
 }
 
 /**
@@ -40,34 +36,40 @@ export function mergeSoaks(
     throw new UsageError(`--folder: ${path} already exists: name a new folder`);
   }
   const ranges = new Set(sources.map(({ record }) => record.seeds));
-  const merged = SoakFolder.create(out, path, first.record.plan, [...ranges].join(','));
-  const found = sources.flatMap((source) => {
-    const renames = sourceRenames(source.originalPlan, merged.plan);
-    return readResultsLog(source.file(SOAK_FILES.results)).map((one) => renamePaths(one, renames));
-  });
-  const results = sortBySeed(worstPerSeed(found));
-  appendResults(merged.file(SOAK_FILES.results), results);
-  for (const source of sources) copyRuns(source, merged);
+  const { plan, digests } = first.record;
+  const merged = SoakFolder.create(out, path, plan, [...ranges].join(','), { digests });
+  const log = new ResultsLog(merged.file(SOAK_FILES.results));
+  const ends = sources.map((source) => addShard(source, merged, log));
+  log.flush();
   const missing = missingShards(sources);
-  const endings = missing.length > 0 ? ['stopped' as const] : sources.map(endingOf);
-  const ending = ENDINGS.findLast((each) => endings.includes(each)) ?? 'stopped';
-  const error = 'see summary.txt of the shard';
-  const end = { ending, results, wallSeconds: elapsedSeconds(results), error, missing };
-  return { folder: merged, end };
+  if (missing.length > 0) ends.push({ ending: 'stopped' });
+  const worst = ends.reduce((a, b) =>
+    ENDINGS.indexOf(b.ending) > ENDINGS.indexOf(a.ending) ? b : a,
+  );
+  const end = endOf(log, plannedSeeds(merged), { ...worst, missing });
+  return { folder: merged, end: { ...end, log } };
 }
 
-/** From best to worst. */
-const ENDINGS: readonly SoakEnding[] = ['complete', 'time', 'failure', 'stopped', 'failed'];
-
-/** A shard without a summary was killed. */
-function endingOf(source: SoakFolder): SoakEnding {
-  const path = source.file(SOAK_FILES.summary);
-  if (!existsSync(path)) return 'stopped';
-  return (JSON.parse(readFileSync(path, 'utf8')) as SoakReport).ending;
+/** Copies the results and the runs of a shard, and returns how it ended. */
+function addShard(
+  source: SoakFolder,
+  merged: SoakFolder,
+  log: ResultsLog,
+): Pick<SoakEnd, 'ending' | 'error'> {
+  const state = readSoakState(source, { needsLog: true });
+  const renames = sourceRenames(source.originalPlan, merged.plan);
+  for (const result of state.log()) log.append(renamePaths(result, renames));
+  copyRuns(source, merged);
+  if (state.status === 'running') return { ending: 'stopped' };
+  const { ending, error = `see ${SOAK_FILES.text}` } = state;
+  const hasError = ending === 'damaged' || ending === 'failed';
+  return { ending, ...(hasError && { error: `in ${source.path}, ${error}` }) };
 }
 
 function assertSamePlan(first: SoakFolder, source: SoakFolder): void {
-  const difference = differenceOf(source.record.plan, first.record.plan);
+  const changed = firstChanged(source.record.digests, first.record.digests);
+  const difference =
+    differenceOf(source.record.plan, first.record.plan) ?? (changed && `file ${changed} differs`);
   if (difference === undefined) return;
   throw new UsageError(
     `soak merge: ${first.path} and ${source.path} are shards of different soaks: ` +

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { formatCommand, formatFlags } from '../../base/format-command.ts';
+import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
@@ -34,7 +34,7 @@ import {
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import { differenceOf, fromProject } from '../../runner/soak/folder/plan-files.ts';
+import { fromProject, inProject } from '../../runner/soak/folder/plan-files.ts';
 import { SoakFolder, type SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
 import {
   ENDLESS_SEEDS,
@@ -61,8 +61,15 @@ import {
   RUN_TIME_RANGE,
   SHORT_RUNS,
 } from '../../runner/soak/swarm-run-time.ts';
-import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
 import { REDIS_ADDRESS } from '../flags/redis-address.ts';
+import {
+  assertSamePlan,
+  assertSameSeeds,
+  assertSameSubject,
+  assertSeedsLeft,
+  assertUnfinished,
+  digestsOfPlan,
+} from './continue-soak.ts';
 import { withGivenFaults } from './given-faults.ts';
 import { restrictSwarm } from './restrict-swarm.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
@@ -111,6 +118,7 @@ export async function resolveSoak(
   const { folder } = place;
   const range = flags.seeds ?? folder.record.seeds;
   const inOrder = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
+  if (flags.resume !== undefined) assertSeedsLeft(folder, inOrder);
   const { plan } = folder.record;
   const { pins, runTime, searchTime = runTime } = plan.swarm;
   const target = targetOf(pins);
@@ -133,7 +141,7 @@ const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
 
 type Place = Pick<ResolvedSoak, 'folder' | 'out' | 'generated'>;
 
-/** A new soak, or the one in `--folder` if it has the same plan. */
+/** A new soak, or the unfinished one in `--folder` if it is the same soak. */
 async function fromFlags(
   caseName: string | undefined,
   flags: SoakFlags,
@@ -146,22 +154,21 @@ async function fromFlags(
   const { folder: path, seeds = usual } = flags;
   if (path !== undefined) folderAt('--folder', path);
   if (path === undefined || !SoakFolder.isOne(path)) {
-    const { plan, out, generated } = await planOf(caseName, flags, undefined, say);
-    return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, generated };
+    const { plan, out, generated } = await planOf(caseName, flags, say);
+    const digests = await digestsOfPlan(inProject(plan, process.cwd()));
+    return {
+      folder: SoakFolder.create(out, path, plan, seeds, { shard, digests }),
+      out,
+      generated,
+    };
   }
   const folder = SoakFolder.open(path);
-  const { plan, out } = await planOf(caseName, flags, folder.record.plan, say);
-  assertSamePlan(folder, asStored(plan, folder.record.plan));
+  assertUnfinished(folder);
+  const { plan, out } = await planOf(caseName, flags, say);
+  assertSamePlan(folder, plan);
+  assertSameSeeds(folder, seeds, shard);
+  await assertSameSubject(folder);
   return { folder, out, generated: [] };
-}
-
-function assertSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
-  const difference = differenceOf(record.plan, plan);
-  if (difference === undefined) return;
-  throw new UsageError(
-    `--folder: ${path} holds a soak whose ${difference}: ` +
-      `resume it with ${formatFlags({ resume: path })}, or name a new folder`,
-  );
 }
 
 /** A soak to resume; its settings come from its record. */
@@ -181,26 +188,23 @@ async function resumed(
   // Given a folder, the configuration file is not read, so a broken one does not matter.
   const folder = SoakFolder.find(SoakFolder.isOne(soak) ? '' : await outOf(flags), soak);
   for (const name of folder.record.plan.swarm.nemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
+  await assertSameSubject(folder);
   return { folder, out: out ?? folder.store() ?? DEFAULTS.out, generated: [] };
 }
 
 /**
  * Flags and `--config` pin settings; the default configuration file does not pin generated ones.
- *
- * @param stored the plan in `--folder`, if that has one
  */
 async function planOf(
   caseName: string | undefined,
   flags: SoakFlags,
-  stored: SoakPlan | undefined,
   say: (text: string) => void,
 ): Promise<{ readonly plan: SoakPlan; readonly out: string; readonly generated: string[] }> {
   const { runTime, ...rest } = flags;
   const file = await readConfig(flags.config);
   // The default configuration file says `ledger` unless the user has changed it.
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE;
-  const usual = storedDefaultCase(stored?.swarm) ?? ALL_CASES;
-  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? usual);
+  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? ALL_CASES);
   const flagged = { ...(await configuredTarget(flags)), ...parseSettings(rest) };
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
@@ -240,7 +244,7 @@ async function planOf(
     ...(application && { application }),
     generatorVersion: GENERATOR_VERSION,
   };
-  const swarm = await restrictSwarm(generic, { name: named, options, flags, stored, say, out });
+  const swarm = await restrictSwarm(generic, { name: named, options, flags, say, out });
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   const plan = {

@@ -1,4 +1,5 @@
 /** The seeds of a soak for its page: added up by case, and one by one. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../base/counted.ts';
@@ -6,61 +7,63 @@ import { groupBy } from '../../base/group-by.ts';
 import { linkTo } from '../../reports/html/link.ts';
 import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
 import type { PageCase, PageSeed, SoakPageData } from '../../reports/model/soak-page.ts';
-import { shortened } from '../../reports/terminal/terminal.ts';
 import { worst } from '../../rules/verdict.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import { verdictOfOutcome } from '../../runner/soak/folder/soak-outcome.ts';
+import type { CaseTotals, ListedSeed } from '../../runner/soak/summary/seed-table.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import type { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
-
-/** About a megabyte of the page. */
-const SEEDS_LISTED = 5000;
 
 export function seedLists(
   report: SoakReport,
-  results: readonly SeedResult[],
+  { table, seeds }: SoakSummary,
 ): Pick<SoakPageData, 'cases' | 'finished' | 'seedsOmitted'> {
-  const worstFirst = results.toSorted(
-    (a, b) => OUTCOMES.indexOf(b.outcome) - OUTCOMES.indexOf(a.outcome),
+  const byCase = groupBy([...table.cases], ([name]) => nameOfCase(report, name));
+  const cases = [...byCase].map(([name, own]) =>
+    caseRow(
+      name,
+      own.map(([, totals]) => totals),
+    ),
   );
-  const byCase = groupBy(worstFirst, (result) => caseOfSeed(report, result));
-  const finished = worstFirst.slice(0, SEEDS_LISTED).map((result) => seedRow(report, result));
+  const finished = table.listed().map((seed) => seedRow(report, seed));
   return {
-    cases: [...byCase].map(([name, own]) => caseRow(name, own)),
+    cases: cases.sort((a, b) => rankOf(b.verdict) - rankOf(a.verdict)),
     finished,
-    seedsOmitted: results.length - finished.length,
+    seedsOmitted: seeds - finished.length,
   };
 }
 
-function caseOfSeed(report: SoakReport, { reach }: SeedResult): string {
-  return reach?.case ?? (report.case === ALL_CASES ? 'not recorded' : report.case);
+function rankOf(verdict: PageCase['verdict']): number {
+  return ['valid', 'unknown', 'invalid'].indexOf(verdict);
 }
 
-function caseRow(name: string, results: readonly SeedResult[]): PageCase {
-  const sum = (of: (result: SeedResult) => number | undefined): number =>
-    results.reduce((total, result) => total + (of(result) ?? 0), 0);
-  const byOutcome = [...groupBy(results, ({ outcome }) => outcome)];
+function nameOfCase(report: SoakReport, recorded: string | undefined): string {
+  return recorded ?? (report.case === ALL_CASES ? 'not recorded' : report.case);
+}
+
+function caseRow(name: string, parts: readonly CaseTotals[]): PageCase {
+  const sum = (of: (totals: CaseTotals) => number): number =>
+    parts.reduce((total, part) => total + of(part), 0);
+  const seen = OUTCOMES.toReversed()
+    .map((outcome) => ({ outcome, seeds: sum(({ outcomes }) => outcomes.of(outcome)) }))
+    .filter(({ seeds }) => seeds > 0);
   return {
     name,
-    verdict: results.map(({ verdict }) => verdict).reduce(worst),
-    outcomes: byOutcome.map(([outcome, { length }]) => `${count(length)} ${outcome}`).join(', '),
-    operations: sum(({ reach }) => reach?.operations),
-    faults: sum(({ reach }) => reach?.faults),
-    seconds: sum(({ simulatedSeconds }) => simulatedSeconds),
+    verdict: seen.map(({ outcome }) => verdictOfOutcome(outcome)).reduce(worst),
+    outcomes: seen.map(({ outcome, seeds }) => `${count(seeds)} ${outcome}`).join(', '),
+    operations: sum(({ operations }) => operations),
+    faults: sum(({ faults }) => faults),
+    seconds: sum(({ seconds }) => seconds),
   };
 }
 
-function seedRow(report: SoakReport, result: SeedResult): PageSeed {
-  const { seed, verdict, outcome, target = '', nemeses, check, cause, runDir } = result;
+function seedRow(report: SoakReport, { runDir, ...listed }: ListedSeed): PageSeed {
   const page = join(report.folder, runDir, FILES.html);
   return {
-    seed,
-    verdict,
-    outcome,
-    case: caseOfSeed(report, result),
-    target,
-    nemeses: nemeses.join(', '),
-    cause: outcome === 'valid' ? '' : shortened(`${check}: ${cause}`),
+    ...listed,
+    case: nameOfCase(report, listed.case),
+    nemeses: listed.nemeses.join(', '),
     report: runDir !== '' && existsSync(page) ? linkTo(page, report.folder) : '',
   };
 }

@@ -146,25 +146,26 @@ describe('the plan of a soak', () => {
   test('resumes in its folder with the same flags, and is refused with others', async () => {
     const place = join(folder, 'mine');
     await here(`--folder ${place} --tikv-replicas 4 --seeds 1..3`);
-    const again = await here(`--folder ${place} --tikv-replicas 4 --seeds 1..9`);
-    expect(again.folder.record.seeds).toBe('1..3');
-    expect(again.seeds).toHaveLength(9);
+    expect((await here(`--folder ${place} --tikv-replicas 4 --seeds 1..3`)).seeds).toHaveLength(3);
+    expect((await here(`--resume ${place} --seeds 1..9`)).seeds).toHaveLength(9);
+    await expect(here(`--folder ${place} --tikv-replicas 4 --seeds 1..9`)).rejects.toThrow(
+      'holds a soak whose seeds are 1..3, not 1..9: resume it',
+    );
     await expect(here(`--folder ${place} --tikv-replicas 5`)).rejects.toThrow(
       `--folder: ${place} holds a soak whose pins is {"tikv":4}, not {"tikv":5}: resume it`,
     );
   });
 
-  test('of a 0.1.0 folder is unchanged when resumed with the same flags', async () => {
+  test('of a 0.1.0 folder is unchanged when it is resumed, which takes --resume', async () => {
     const place = join(folder, 'old');
     const first = NEMESES.filter(({ generatorVersion }) => generatorVersion === 1);
     const nemeses = first.map(({ name }) => name);
     const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
     const plan = { case: 'ledger', swarm, checkDeterminism: false };
-    SoakFolder.create(folder, place, plan, '1..3');
-    for (const line of [`--folder ${place}`, `--resume ${place}`]) {
-      expect((await here(line)).folder.plan).toEqual(plan);
-    }
-    await expect(here(`--folder ${place} --tikv-replicas 5`)).rejects.toThrow(/whose pins is/);
+    const old = SoakFolder.create(folder, place, plan, '1..3');
+    old.write('soak.json', JSON.stringify({ ...old.record, versions: { wavetank: '0.1.0' } }));
+    expect((await here(`--resume ${place}`)).folder.plan).toEqual(plan);
+    await expect(here(`--folder ${place}`)).rejects.toThrow(/whose release is 0.1.0, .* --resume/);
   });
 
   test('is found by path, by name and as `last`, with its seeds', async () => {

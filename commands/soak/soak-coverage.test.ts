@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { githubNoteOfSoak } from './soak-github.ts';
 import { renderSoakText } from './soak-text.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { callsIn, type FakeRun, fakeWorker } from '../../testing/commands/fake-worker.ts';
 import { diskFullFor } from '../../testing/commands/full-disk.ts';

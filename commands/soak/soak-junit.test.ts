@@ -11,7 +11,7 @@ import { renderSoakJunit } from './soak-junit.ts';
 
 describe('JUnit XML of a soak', () => {
   it('has one test case per seed', () => {
-    const xml = renderSoakJunit(sampleSoakReport(), SAMPLE_RESULTS);
+    const xml = junitOf(sampleSoakReport(), SAMPLE_RESULTS);
     assertWellFormed(xml);
     expect(xml.match(/<testcase /g)).toHaveLength(12);
     expect(xml).toContain('tests="12" failures="3" errors="1" skipped="0"');
@@ -20,7 +20,7 @@ describe('JUnit XML of a soak', () => {
   it('shows every outcome but valid as red, with the command that reproduces it', () => {
     for (const outcome of OUTCOMES) {
       const results = [sampleResult('7', { outcome, check: 'x', cause: 'y' })];
-      const xml = renderSoakJunit(sampleSoakReport(results), results);
+      const xml = junitOf(sampleSoakReport(results), results);
       assertWellFormed(xml);
       const red = /<(failure|error) type="([a-z-]+)"[^>]*>[^<]*run it again: npx wavetank run/.exec(
         xml,
@@ -33,8 +33,7 @@ describe('JUnit XML of a soak', () => {
 
   it('shows a tolerated inconclusive seed as skipped', () => {
     const results = [sampleResult('1'), sampleResult('2', { outcome: 'unknown' })];
-    const xml = (maxUnknown: number) =>
-      renderSoakJunit(sampleSoakReport(results, { maxUnknown }), results);
+    const xml = (maxUnknown: number) => junitOf(sampleSoakReport(results, { maxUnknown }), results);
     expect(xml(50)).toContain('errors="0" skipped="1"');
     expect(xml(49)).toContain('errors="1" skipped="0"');
   });
@@ -43,7 +42,7 @@ describe('JUnit XML of a soak', () => {
     fc.assert(
       fc.property(ANY_TEXT, (cause) => {
         const results = [sampleResult('7', { outcome: 'invalid', check: 'x', cause })];
-        const xml = renderSoakJunit(sampleSoakReport(results), results);
+        const xml = junitOf(sampleSoakReport(results), results);
         assertWellFormed(xml);
         const message = /<failure type="invalid" message="([^"]*)"/.exec(xml)?.[1] ?? '';
         expect(decodeXml(message)).toBe(`x: ${legible(cause)}`);
@@ -52,3 +51,7 @@ describe('JUnit XML of a soak', () => {
     );
   });
 });
+
+function junitOf(...soak: Parameters<typeof renderSoakJunit>): string {
+  return [...renderSoakJunit(...soak)].join('');
+}

@@ -1,35 +1,26 @@
-import { describeHarms, renderSuite } from '../../reports/ci/junit.ts';
+import { describeHarms, renderSuite, type TestCase } from '../../reports/ci/junit.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { withDefects } from '../../reports/wording/target-name.ts';
 import { signed } from '../../reports/wording/wording.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 
-/** A soak as JUnit XML, with one test case per seed. */
-export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {
+/** The lines of a soak as JUnit XML, with one test case per seed. */
+export function renderSoakJunit(
+  report: SoakReport,
+  results: Iterable<SeedResult>,
+): Iterable<string> {
   const tolerated = new Set(report.tolerance?.exceeded === false ? report.tolerance.seeds : []);
+  const cases = {
+    *[Symbol.iterator]() {
+      for (const result of results) yield testCaseOf(report, result, tolerated.has(result.seed));
+    },
+  };
   return renderSuite(
     `wavetank.soak.${report.case}`,
-    results.map(({ seed, verdict, outcome, check, cause, command, runDir, ...result }) => ({
-      name: `seed ${seed}`,
-      verdict,
-      type: outcome,
-      message: `${check}: ${cause}`,
-      time: result.wallSeconds,
-      details: [
-        describeHarms(result.violations),
-        ...headlineLines(result.headline),
-        describeExpected(result),
-        `target: ${withDefects(result.target ?? report.target, report.seededDefects)}`,
-        `run it again: ${command}`,
-        runDir && `saved run: ${runDir}`,
-      ],
-      ...(verdict === 'valid' && result.expected && { skipped: describeExpected(result) }),
-      // An error would turn the build red in CI systems that read this file.
-      ...(tolerated.has(seed) && { verdict: 'valid', skipped: `unknown: ${check}: ${cause}` }),
-    })),
+    cases,
     { time: report.wallSeconds, timestamp: report.startedAt },
     [
       ['target', report.target],
@@ -37,6 +28,28 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
     ],
     { title: joined([signed(report.verdict), leadOfSoak(report)], ': '), rows: rowsOfSoak(report) },
   );
+}
+
+function testCaseOf(report: SoakReport, result: SeedResult, isTolerated: boolean): TestCase {
+  const { seed, verdict, outcome, check, cause, command, runDir } = result;
+  return {
+    name: `seed ${seed}`,
+    verdict,
+    type: outcome,
+    message: `${check}: ${cause}`,
+    time: result.wallSeconds,
+    details: [
+      describeHarms(result.violations),
+      ...headlineLines(result.headline),
+      describeExpected(result),
+      `target: ${withDefects(result.target ?? report.target, report.seededDefects)}`,
+      `run it again: ${command}`,
+      runDir && `saved run: ${runDir}`,
+    ],
+    ...(verdict === 'valid' && result.expected && { skipped: describeExpected(result) }),
+    // An error would turn the build red in CI systems that read this file.
+    ...(isTolerated && { verdict: 'valid', skipped: `unknown: ${check}: ${cause}` }),
+  };
 }
 
 function describeExpected({ expected }: Pick<SeedResult, 'expected'>): string {

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
@@ -70,7 +71,7 @@ test('the page of a running soak says so, and is invalid once a running seed is'
       [[], '… running'],
       [['quota.no-panic: a session panicked'], '✗ invalid'],
     ] as const) {
-      writeFileSync(path, renderSoakPage(report, [], [{ ...seed, violations }]));
+      writeFileSync(path, renderSoakPage(report, new SoakSummary(), [{ ...seed, violations }]));
       await page.goto(pathToFileURL(path).href);
       expect(await page.locator('#verdict').textContent()).toBe(verdict);
       expect(await page.locator('#running').textContent()).toContain('This soak is in progress');

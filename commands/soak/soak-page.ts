@@ -7,11 +7,11 @@ import { linkTo } from '../../reports/html/link.ts';
 import { fillPage, readTemplate } from '../../reports/html/template.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type { RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { linksOfFailures, withReplay } from '../../runner/soak/summary/failure-links.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
+import type { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import {
   caseOf,
   extentOf,
@@ -35,10 +35,10 @@ const RUNNING_SHOWN = 128;
  */
 export function renderSoakPage(
   report: SoakReport,
-  results: readonly SeedResult[],
+  summary: SoakSummary,
   running?: readonly RunningSeed[],
 ): string {
-  const ended = pageOf(report, results);
+  const ended = pageOf(report, summary);
   const data = running === undefined ? ended : whileRunning(ended, report, running);
   const state = running === undefined || data.verdict === 'invalid' ? data.verdict : 'running';
   const text = renderSoakText(report, { colour: false, verbose: true });
@@ -49,7 +49,7 @@ export function renderSoakPage(
   });
 }
 
-function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageData {
+function pageOf(report: SoakReport, summary: SoakSummary): SoakPageData {
   const { verdict, cause, startedAt, folder, index } = report;
   const files = [
     ['all runs and soaks', index],
@@ -78,7 +78,7 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     links: linksOfFailures(report, folder),
     shrunkLinks: shrunkLinksOf(report),
     notSeen: notSeenLines(report),
-    ...seedLists(report, results),
+    ...seedLists(report, summary),
     totals: report.seeds.done === 0 ? [] : summaryRows(report),
     resume: resumeCommand(report),
     files: files

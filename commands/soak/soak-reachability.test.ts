@@ -4,7 +4,7 @@ import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import { FAULT_PAIRS } from '../../nemesis/sequences.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { combinedInRun, reachedByRun } from '../../runner/soak/summary/soak-reachability.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { renderSoakText } from './soak-text.ts';

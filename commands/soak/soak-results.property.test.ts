@@ -5,12 +5,8 @@ import { expect, test } from 'vitest';
 import type { Counters } from '../../checker/counters.ts';
 import { ALL_RULES } from '../../checker/rows/catalogue.ts';
 import { describeHarm, HARMS, harmsData } from '../../rules/harm.ts';
-import {
-  appendResults,
-  ResultsLog,
-  readResultsLog,
-  type SeedResult,
-} from '../../runner/soak/folder/results-log.ts';
+import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
@@ -136,7 +132,7 @@ test('every output begins with the worst harm and its seed, and offers no damage
     const text = renderSoakText(report, { colour: false });
     expect(text.split('\n', 2).join(' ').replace(/ +/g, ' ')).toContain(lead);
     expect(githubNoteOfSoak(report).summary.split('\n', 1)[0]).toContain(lead);
-    expect(renderSoakJunit(report, results)).toContain(lead);
+    expect([...renderSoakJunit(report, results)].join('')).toContain(lead);
     const offered = report.failures.flatMap(({ acceptable = [] }) => acceptable);
     expect(offered.filter((entry) => harmsData(sampleViolation(entry).harm))).toEqual([]);
   });
@@ -152,7 +148,7 @@ test('a soak that was sharded and merged, or resumed, has the same harms and cou
     const parts = [shuffled.slice(0, cut), shuffled.slice(cut)];
     const shards = parts.map((part, at) => {
       const path = join(out, `shard-${folders++}`);
-      const shard = SoakFolder.create(out, path, plan, '1..12', { part: at + 1, of: 2 });
+      const shard = SoakFolder.create(out, path, plan, '1..12', { shard: { part: at + 1, of: 2 } });
       appendResults(shard.file(SOAK_FILES.results), part);
       return path;
     });
@@ -166,12 +162,8 @@ test('a soak that was sharded and merged, or resumed, has the same harms and cou
       .map(({ seed }) =>
         sampleResult(seed, { endedEarly: true, counters: { workload: { operations: 1 } } }),
       );
-    for (const session of [[...first, ...interrupted], second]) {
-      const log = new ResultsLog(path);
-      for (const result of session) log.add(result);
-      log.close();
-    }
-    for (const stored of [merged.end.results, readResultsLog(path)]) {
+    for (const session of [[...first, ...interrupted], second]) appendResults(path, session);
+    for (const stored of [[...merged.end.log], [...new ResultsLog(path)]]) {
       const report = sampleSoakReport(stored);
       expectNothingLost(report, results);
       expect(report.harms).toEqual(sampleSoakReport(results).harms);
@@ -179,3 +171,9 @@ test('a soak that was sharded and merged, or resumed, has the same harms and cou
   });
   fc.assert(property, { seed: 123, numRuns: 40 });
 });
+
+function appendResults(path: string, results: readonly SeedResult[]): void {
+  const log = new ResultsLog(path);
+  for (const result of results) log.append(result);
+  log.flush();
+}

@@ -8,13 +8,13 @@ import { UsageError } from '../../base/usage-error.ts';
 import { withoutCredentials } from '../../commands/flags/redis-address.ts';
 import {
   resultWithoutRun,
-  type SeedEnd,
   type SeedRequest,
   type SeedRunner,
 } from '../../runner/soak/execution/run-seed.ts';
 import { inProject, sourceRenames } from '../../runner/soak/folder/plan-files.ts';
 import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
 import type { SoakPlan, SoakRecord } from '../../runner/soak/folder/soak-folder.ts';
+import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { connect, ping, QUEUE, type SeedJob, type SeedResponse, unpackFiles } from './seed-job.ts';
 

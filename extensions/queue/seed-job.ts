@@ -4,8 +4,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
 import { UsageError } from '../../base/usage-error.ts';
 import { withoutCredentials } from '../../commands/flags/redis-address.ts';
-import type { SeedEnd } from '../../runner/soak/execution/run-seed.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { TRACE_VERSION } from '../../runner/store/version.ts';
 

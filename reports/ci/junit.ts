@@ -28,7 +28,7 @@ export function renderJunit(run: RunReport): string {
   const cases: readonly ReportedCheck[] = isExplained
     ? checks
     : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
-  return renderSuite(
+  const lines = renderSuite(
     `wavetank.${summary.case}`,
     cases.map((check) => ({
       name: check.name,
@@ -59,6 +59,7 @@ export function renderJunit(run: RunReport): string {
     ],
     { title: `${signed(verdict)}: ${titleOfRun(summary)}`, rows: rowsOfRun(run) },
   );
+  return [...lines].join('');
 }
 
 /** `harm: lost data`; empty without a violation. */
@@ -91,17 +92,21 @@ export interface TestCase {
 
 type Attributes = Readonly<Record<string, string | number>>;
 
-/** A suite as JUnit XML, for CI systems. */
-export function renderSuite(
+/** The lines of a suite as JUnit XML, for CI systems. The cases are iterated twice. */
+export function* renderSuite(
   name: string,
-  cases: readonly TestCase[],
+  cases: Iterable<TestCase>,
   facts: Attributes,
   properties: readonly (readonly [name: string, value: string])[] = [],
   result?: { readonly title: string; readonly rows: readonly ResultRow[] },
-): string {
-  const of = (kind: VerdictKind): number => cases.filter(({ verdict }) => verdict === kind).length;
-  const counts = { tests: cases.length, failures: of('invalid'), errors: of('unknown') };
-  const skipped = cases.filter((each) => each.skipped !== undefined).length;
+): Generator<string> {
+  const counts = { tests: 0, failures: 0, errors: 0, skipped: 0 };
+  for (const { verdict, skipped } of cases) {
+    counts.tests++;
+    if (verdict === 'invalid') counts.failures++;
+    if (verdict === 'unknown') counts.errors++;
+    if (skipped !== undefined) counts.skipped++;
+  }
   const lines = properties.map(
     ([each, value]) => `<property ${formatAttributes({ name: each, value })}/>`,
   );
@@ -109,17 +114,12 @@ export function renderSuite(
     result.title,
     ...rowLines(result.rows, { colour: false, verbose: true }),
   ];
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    '<testsuites>',
-    `<testsuite ${formatAttributes({ name, ...counts, skipped, ...facts })}>`,
-    ...(lines.length === 0 ? [] : ['<properties>', ...lines, '</properties>']),
-    ...cases.map((each) => renderCase(name, each)),
-    ...(output ? [`<system-out>${escapeXml(output.join('\n'))}</system-out>`] : []),
-    '</testsuite>',
-    '</testsuites>',
-    '',
-  ].join('\n');
+  yield '<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n';
+  yield `<testsuite ${formatAttributes({ name, ...counts, ...facts })}>\n`;
+  if (lines.length > 0) yield `<properties>\n${lines.join('\n')}\n</properties>\n`;
+  for (const each of cases) yield `${renderCase(name, each)}\n`;
+  if (output) yield `<system-out>${escapeXml(output.join('\n'))}</system-out>\n`;
+  yield '</testsuite>\n</testsuites>\n';
 }
 
 function renderCase(

@@ -21,6 +21,8 @@ import { causeKeyOf, relatedKeys } from './cause-key.ts';
 interface Occurrence {
   /** The index of the run. */
   readonly run: number;
+  /** The number of runs that it stands for. */
+  readonly weight: number;
   readonly violations: ViolationGroup;
 }
 
@@ -31,17 +33,19 @@ type IsKnown = (failure: ViolationGroup) => boolean;
  * Expected violations are no failures. The groups do not depend on the order of the runs.
  *
  * @param runs the violations of each run, starting with the one that decided its verdict
+ * @param weights for each run, the number of runs that it stands for; by default 1
  */
 export function groupFailures(
   runs: readonly (readonly Violation[])[],
   isKnown: IsKnown = () => false,
+  weights: readonly number[] = [],
 ): ViolationGroup[] {
   const groupWith = (independent: ReadonlySet<string>): ViolationGroup[] => {
     // A known cause is not blamed for a harm that it has never done.
     const isApart = (cause: Violation, symptom: Violation): boolean =>
       independent.has(causeKeyOf(symptom)) || (isKnown([cause]) && !isKnown([cause, symptom]));
     const occurrences = runs.flatMap((own, run) =>
-      attribute(own, isApart).map((violations) => ({ run, violations })),
+      attribute(own, isApart).map((violations) => ({ run, weight: weights[run] ?? 1, violations })),
     );
     return joined(occurrences, isKnown).map(violationsIn);
   };
@@ -55,6 +59,10 @@ function violationsIn([first, ...others]: Occurrences): ViolationGroup {
   return [...first.violations, ...others.flatMap(({ violations }) => violations)];
 }
 
+function weightOf(occurrences: readonly Occurrence[]): number {
+  return occurrences.reduce((sum, { weight }) => sum + weight, 0);
+}
+
 function causeOf([{ violations }]: Occurrences): Violation {
   return violations[0];
 }
@@ -65,7 +73,7 @@ function joined(occurrences: readonly Occurrence[], isKnown: IsKnown): Occurrenc
   // A failure can join only one that comes before it in this order, so there is no cycle.
   const sorted = [...byKey].sort(([keyOfA, a], [keyOfB, b]) => {
     const order = precedence(causeOf(a)) - precedence(causeOf(b));
-    return order || b.length - a.length || (keyOfA < keyOfB ? -1 : 1);
+    return order || weightOf(b) - weightOf(a) || (keyOfA < keyOfB ? -1 : 1);
   });
   const failures = new Map<Occurrences, { readonly isNew: boolean }>();
   for (const [, failure] of sorted) {
@@ -120,5 +128,5 @@ function isInSameComponent(a: Violation, b: Violation): boolean {
 function accompanies(symptom: Violation, failure: Occurrences): boolean {
   const key = causeKeyOf(symptom);
   const having = failure.filter(({ violations }) => violations.map(causeKeyOf).includes(key));
-  return 2 * having.length >= failure.length;
+  return 2 * weightOf(having) >= weightOf(failure);
 }

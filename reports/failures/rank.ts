@@ -35,8 +35,12 @@ function rankOf(harm: Harm | undefined): number {
  * Each harm once, the worst first, with its first violation. Expected ones are listed apart.
  *
  * @param failures the violations of each failure in their order, and then the expected ones
+ * @param weightOf the number of seeds that a seed stands for
  */
-export function harmsOf(failures: readonly (readonly Violation[])[]): HarmSummary[] {
+export function harmsOf(
+  failures: readonly (readonly Violation[])[],
+  weightOf: (seed: string | undefined) => number = () => 1,
+): HarmSummary[] {
   const harmful = failures
     .flatMap((violations) => violations.toSorted(worstFirst))
     .filter(({ harm }) => harm !== undefined)
@@ -50,7 +54,7 @@ export function harmsOf(failures: readonly (readonly Violation[])[]): HarmSummar
       cause,
       ...(seed !== undefined && { seed }),
       ...(runDir && { runDir }),
-      count: new Set(same.map((one) => one.seed)).size,
+      count: [...new Set(same.map((one) => one.seed))].reduce((sum, one) => sum + weightOf(one), 0),
       rules: [...new Set(same.map((one) => one.rule))],
       ...(isExpected && { isExpected }),
     };

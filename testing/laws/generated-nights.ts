@@ -7,12 +7,12 @@ import type { CheckResult } from '../../checker/checker.ts';
 import { checkOf, RULES, type RuleId } from '../../rules/catalogue/index.ts';
 import { violationOf } from '../../rules/violation.ts';
 import { violationsOfRun } from '../../runner/signatures/violations.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { historyBefore } from '../../runner/soak/summary/soak-history.ts';
 import { composeSoakReport, type SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
-import { sampleResult } from '../samples/sample-soak.ts';
+import { sampleEnd, sampleResult } from '../samples/sample-soak.ts';
 
 /** Causes and symptoms of every harm, and two rules of one mechanism. */
 const POSSIBLE_RULES = [
@@ -89,9 +89,8 @@ export class GeneratedNights {
     const results = [sampleResult('1'), ...runs.map((run, at) => resultOf(run, `${first + at}`))];
     const report = composeSoakReport({
       folder,
-      end: { ending: 'complete', results, wallSeconds: 1 },
+      end: sampleEnd(results),
       history: historyBefore(this.out, folder),
-      seeds: [],
       range: '1..9',
       index: '',
     });

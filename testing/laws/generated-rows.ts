@@ -6,7 +6,7 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { withVerdictCounts } from '../../reports/summary/result-counters.ts';
 import { rowsOfRun } from '../../reports/summary/run-rows.ts';
 import type { Violation } from '../../rules/violation.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { sampleResult } from '../samples/sample-soak.ts';
 import { sampleViolation } from '../samples/sample-violation.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import { withRowViolations } from '../../runner/store/upgrade/soak-rows.ts';

@@ -4,7 +4,7 @@ import type { MemoryCounters } from '../../checker/rows/memory.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import { renderSoakText } from '../../commands/soak/soak-text.ts';
 import { checkGroups } from '../../reports/summary/check-groups.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import { sampleSoakReport } from '../samples/sample-soak.ts';
 import { breaksContract, resultsOf, rowsOfSeed, SEEDS } from './generated-rows.ts';

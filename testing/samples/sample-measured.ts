@@ -1,7 +1,7 @@
 import { histogramOf } from '../../checker/figures.ts';
 import { countPerformance } from '../../checker/rows/performance.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { sampleResult } from './sample-soak.ts';
 
 /** By which factor a build differs from the usual one. */

@@ -1,7 +1,10 @@
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import type { SeedResult } from '../../runner/soak/folder/results-log.ts';
+import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { verdictOfOutcome } from '../../runner/soak/folder/soak-outcome.ts';
+import type { SoakEnd, SoakEnding } from '../../runner/soak/summary/soak-end.ts';
 import { composeSoakReport, type SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { upgradedSeed } from '../../runner/store/upgrade/soak-results.ts';
 
@@ -54,6 +57,16 @@ function failed(seed: string, check: string, cause: string): SeedResult {
   });
 }
 
+/** The end of a soak that has these results. */
+export function sampleEnd(results: Iterable<SeedResult>, ending: SoakEnding = 'complete'): SoakEnd {
+  return { ending, summary: new SoakSummary(results), seedsWithoutResult: 0, wallSeconds: 60 };
+}
+
+/** The results in a log, in the order of their seeds. */
+export function readResultsLog(path: string): SeedResult[] {
+  return [...new ResultsLog(path)];
+}
+
 /** The report on some results. */
 export function sampleSoakReport(
   results: readonly SeedResult[] = SAMPLE_RESULTS,
@@ -65,6 +78,8 @@ export function sampleSoakReport(
   } = {},
 ): SoakReport {
   const { ending = 'complete', seeds = results.map(({ seed }) => seed), bugs = [] } = differs;
+  const done = new Set(results.map(({ seed }) => seed));
+  const seedsWithoutResult = seeds.filter((seed) => !done.has(seed)).length;
   return composeSoakReport({
     folder: {
       path: 'store/soak/20261121T094631Z',
@@ -80,8 +95,7 @@ export function sampleSoakReport(
         },
       },
     },
-    end: { ending, results, wallSeconds: 754 },
-    seeds,
+    end: { ...sampleEnd(results, ending), seedsWithoutResult, wallSeconds: 754 },
     range: `1..${seeds.length}`,
     index: 'store/index.html',
     maxUnknown: differs.maxUnknown,

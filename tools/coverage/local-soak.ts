@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { PhaseName, RunReport } from '../../reports/model/run-report.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
-import { elapsedSeconds, peekResultsLog } from '../../runner/soak/folder/results-log.ts';
+import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { PAST_BUGS } from './past-bugs.ts';
 import { SeedIngredients } from './seed-ingredients.ts';
@@ -21,7 +21,8 @@ function secondsIn(phase: PhaseName, { phases }: RunReport): number {
 }
 
 const [folder = '.'] = process.argv.slice(2);
-const results = peekResultsLog(join(folder, SOAK_FILES.results));
+const log = new ResultsLog(join(folder, SOAK_FILES.results));
+const results = [...log];
 if (results.length === 0 || results.some(({ runDir }) => runDir === ''))
   throw new Error(`${folder} lacks the runs of a soak: run one with --keep-passing`);
 const seeds = results.map((result) => {
@@ -37,7 +38,7 @@ for (const { seed, outcome, report, earlierSeeds = [], soakSeconds } of seeds) {
   print(`| ${[seed, report.summary.case, outcome, earlierSeeds.length, ...times].join(' | ')} |`);
 }
 const workload = seeds.reduce((sum, { report }) => sum + secondsIn('safety', report), 0);
-print(`\n${Math.floor((100 * workload) / elapsedSeconds(results))} % of the time was workload.\n`);
+print(`\n${Math.floor((100 * workload) / log.elapsedSeconds)} % of the time was workload.\n`);
 
 print('| bug | needs | seeds |\n| --- | --- | --- |');
 let reached = 0;

@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { SeedResult } from '../../../runner/soak/folder/results-log.ts';
+import type { SeedResult } from '../../../runner/soak/folder/seed-result.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../../testing/samples/sample-soak.ts';

@@ -11,10 +11,10 @@ import { type LatestResults, latestOf } from '../../../reports/store-index/lates
 import { SOAK_FILES, SoakFolder } from '../../../runner/soak/folder/soak-folder.ts';
 import { readTrends } from '../../../runner/soak/nights/trends.ts';
 import { indexSoak } from '../../../runner/soak/results-folder/read-store.ts';
+import { readSoak } from '../../../runner/soak/state/read-soak.ts';
 import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { versions } from '../../../runner/store/version.ts';
 import { type NightNote, readNightNotes } from '../../shared/night-notes.ts';
-import { readSoak } from '../soak-state.ts';
 
 export interface NightSoak {
   readonly name: string;
@@ -55,11 +55,11 @@ export function readNight(out: string): Night {
   );
   const read = folders
     .map((folder) => ({ folder, ...readSoak(folder) }))
-    .filter(({ state, report }) => state === 'ended' || report.seeds.done > 0);
-  const soaks = read.map(({ folder, state, report }) => ({
+    .filter(({ status, report }) => status === 'ended' || report.seeds.done > 0);
+  const soaks = read.map(({ folder, status, report }) => ({
     name: basename(folder.path),
     report,
-    hasEnded: state === 'ended',
+    hasEnded: status === 'ended',
   }));
   const indexed = read.map(({ folder, report }) => ({
     ...indexSoak(out, folder, report),

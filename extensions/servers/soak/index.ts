@@ -7,4 +7,5 @@
 
 export { undoLeftovers } from '../start/existing/undo-journal.ts';
 export { onTarget } from './generate-on-target.ts';
+export { programsOf } from './programs.ts';
 export { supportedByServers } from './restrict-swarm.ts';

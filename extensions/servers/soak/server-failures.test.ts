@@ -14,6 +14,7 @@ import { KnownFailures } from '../../../reports/failures/novelty.ts';
 import type { FailureGroup } from '../../../reports/model/failure-group.ts';
 import { violationsOfRun } from '../../../runner/signatures/violations.ts';
 import { failuresOfSoak } from '../../../runner/soak/summary/soak-failures.ts';
+import { SoakSummary } from '../../../runner/soak/summary/soak-summary.ts';
 import { sampleResult } from '../../../testing/samples/sample-soak.ts';
 import { describeCrash } from '../logs/crashes.ts';
 import { logOf } from '../testing/sample-logs.ts';
@@ -116,7 +117,7 @@ function soakOf(summary: ReturnType<typeof summaryOf>, known?: KnownFailures): F
     outcome: summary.verdict,
     violations: violationsOfRun(summary),
   });
-  return failuresOfSoak([seed], {
+  return failuresOfSoak(new SoakSummary([seed]).examples, {
     path: 'soak',
     seededDefects: [],
     known,

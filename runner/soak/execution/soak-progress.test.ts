@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { sampleResult } from '../../../testing/samples/sample-soak.ts';
+import { SoakSummary } from '../summary/soak-summary.ts';
 import { describeSeed } from './running-seeds.ts';
 import { type SoakProgress, soakProgressOn } from './soak-progress.ts';
 
@@ -20,7 +21,7 @@ function printed(
   const lines: string[] = [];
   const stream = { isTTY, write: (text: string) => lines.push(text) };
   const progress = soakProgressOn(stream, () => Date.now(), forMs, hasBase);
-  progress.begin([sampleResult('1')], 9);
+  progress.begin(new SoakSummary([sampleResult('1')]), 9);
   act(progress);
   progress.done();
   return lines;

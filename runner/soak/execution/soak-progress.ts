@@ -5,7 +5,8 @@ import type { RunningSeed } from '../../../reports/model/soak-page.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
 import { wrap } from '../../../reports/terminal/wrap.ts';
 import { ERASE_LINE, type ProgressStream, replaceable, violationMark } from '../../run/progress.ts';
-import type { SeedResult } from '../folder/results-log.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
+import type { SoakSummary } from '../summary/soak-summary.ts';
 import { describeSeed } from './running-seeds.ts';
 
 /** Update interval on a terminal; wall ms. */
@@ -20,10 +21,12 @@ const SEED_LINES = 12;
 const SEEDS_ENDLESS = 100_000;
 const ERASE_LINE_ABOVE = '\u001b[A\u001b[2K';
 
+type EarlierSeeds = Pick<SoakSummary, 'outcomes' | 'unfinished' | 'simulatedSeconds'>;
+
 /** Shows the progress of a soak: redrawn lines on a terminal, plain lines elsewhere. */
 export interface SoakProgress {
-  /** `left` seeds will be run; `before` are the results of earlier sessions. */
-  begin(before: readonly SeedResult[], left: number): void;
+  /** `left` seeds will be run; `before` has the totals of earlier sessions. */
+  begin(before: EarlierSeeds, left: number): void;
   started(seed: string): void;
   /** Prints a new violation of a long seed at once. */
   reached(state: RunningSeed): void;
@@ -86,10 +89,13 @@ class Lines implements SoakProgress {
     this.terminal = stream.isTTY === true;
   }
 
-  begin(before: readonly SeedResult[], left: number): void {
+  begin(before: EarlierSeeds, left: number): void {
     this.startedMs = this.now();
     this.left = left;
-    for (const result of before) this.add(result);
+    for (const name of OUTCOMES) this.outcomes.set(name, before.outcomes[name]);
+    // The valid seeds that were cut short are among those that are left.
+    this.outcomes.set('valid', before.outcomes.valid - before.unfinished);
+    this.simulatedSeconds = before.simulatedSeconds;
     this.timer = setInterval(() => this.show(), this.terminal ? TERMINAL_MS : PLAIN_MS);
     this.timer.unref();
   }

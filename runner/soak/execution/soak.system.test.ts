@@ -18,12 +18,12 @@ import {
 } from '../../../testing/commands/fake-worker.ts';
 import { sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import type { SeedResult } from '../folder/results-log.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
 import { SoakFolder, type SoakPlan } from '../folder/soak-folder.ts';
 import { optionsOfSeed } from '../generate-run.ts';
 import { SHORT_RUNS } from '../swarm-run-time.ts';
 import { localSeeds } from './run-seed.ts';
-import { type SoakEnd, type SoakRequest, soak } from './soak.ts';
+import { type LoggedEnd, type SoakRequest, soak } from './soak.ts';
 import { SILENT_SOAK } from './soak-progress.ts';
 
 const SWARM = {
@@ -47,13 +47,15 @@ function newFolder(plan: Partial<SoakPlan> = {}): SoakFolder {
   return SoakFolder.create(out, undefined, { ...PLAN, ...plan }, 'some');
 }
 
+type SoakEnd = LoggedEnd & { readonly results: readonly SeedResult[] };
+
 /** Soaks the seeds of `runs`, in order. */
-function soakOf(
+async function soakOf(
   folder: SoakFolder,
   runs: Readonly<Record<string, FakeRun>>,
   request: Partial<SoakRequest> = {},
 ): Promise<SoakEnd> {
-  return soak({
+  const end = await soak({
     folder,
     seeds: Object.keys(runs),
     jobs: 4,
@@ -66,6 +68,7 @@ function soakOf(
     now: () => performance.now(),
     ...request,
   });
+  return { ...end, results: [...end.log] };
 }
 
 function bySeed({ results }: SoakEnd): Record<string, SeedResult> {

@@ -11,23 +11,22 @@ import type { RunningSeed } from '../../../reports/model/soak-page.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
 import { targetOf } from '../../settings/target.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { upgradedSeed } from '../../store/upgrade/soak-results.ts';
 import { setLongTimeout } from '../../worker/long-timer.ts';
 import type { FinishReason } from '../../worker/task.ts';
 import type { TaskLimits } from '../../worker/worker-process.ts';
 import { lockFolder } from '../folder/folder-lock.ts';
-import {
-  elapsedSeconds,
-  isFinal,
-  ResultsLog,
-  type SeedResult,
-  sortBySeed,
-  worstPerSeed,
-} from '../folder/results-log.ts';
+import type { ResultsLog } from '../folder/results-log.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
+import { RESULT_FORMAT } from '../read/log-lines.ts';
+import type { SeedEnd } from '../state/result-of-run.ts';
+import { endOf, readSoakState } from '../state/soak-state.ts';
+import { mayHaveUnloggedFailure } from '../state/unlogged-failures.ts';
+import type { SoakEnd } from '../summary/soak-end.ts';
+import { SoakSummary } from '../summary/soak-summary.ts';
 import { hasOtherGenerator } from '../swarm.ts';
-import { recoverFinding, type SeedEnd, type SeedRunner } from './run-seed.ts';
+import { recoverFinding, type SeedRunner } from './run-seed.ts';
 import { describeSeed } from './running-seeds.ts';
 import type { SoakProgress } from './soak-progress.ts';
 
@@ -93,29 +92,16 @@ export interface SoakRequest {
   readonly now: () => number;
 }
 
-/**
- * Why a soak ended: all seeds finished, `--until-failure` found one, `--for` expired, it was
- * interrupted, or its folder could not be written.
- */
-export type SoakEnding = 'complete' | 'failure' | 'time' | 'stopped' | 'failed';
-
 /** Runs saved per failure; the others can be reproduced from their commands. */
 const SAVED_PER_FAILURE = 20;
 
-export interface SoakEnd {
-  readonly ending: SoakEnding;
-  /** The error, if the ending is `failed`. */
-  readonly error?: string;
-  /** Shards that a merge did not get, such as `3/8`. */
-  readonly missing?: readonly string[];
-  /** Results of all sessions, sorted by seed. */
-  readonly results: readonly SeedResult[];
-  /** Wall time over all sessions. */
-  readonly wallSeconds: number;
+/** A soak that has ended, with the log of its results. */
+export interface LoggedEnd extends SoakEnd {
+  readonly log: ResultsLog;
 }
 
 /** The state of a soak that is running. */
-export interface SoakSoFar extends Pick<SoakEnd, 'results' | 'wallSeconds'> {
+export interface SoakSoFar extends Pick<SoakEnd, 'summary' | 'wallSeconds'> {
   readonly running: readonly RunningSeed[];
 }
 
@@ -130,12 +116,12 @@ interface SeedInProgress {
  * Runs every seed that has no result yet. A worker failure is recorded as a result, and a write
  * error ends the soak. Throws a `StoreError` if the folder is not writable at the start.
  */
-export async function soak(request: SoakRequest): Promise<SoakEnd> {
+export async function soak(request: SoakRequest): Promise<LoggedEnd> {
   const { folder } = request;
   const taken = new AbortController();
   const release = await lockFolder(folder.file(SOAK_FILES.lock), () => taken.abort());
   try {
-    const log = new ResultsLog(folder.file(SOAK_FILES.results));
+    const log = readSoakState(folder, { needsLog: true }).log();
     return await new Soak(request, log, taken.signal).run();
   } finally {
     release();
@@ -151,6 +137,7 @@ class Soak {
   /** Number of failed runs in this session, by signature. */
   private readonly savedRuns = new Map<string, number>();
   private readonly running = new Map<string, SeedInProgress>();
+  private summary: SoakSummary | undefined;
   private isTimeUp = false;
   private hasFirstFailure = false;
   private failure: { readonly error: unknown } | undefined = undefined;
@@ -162,7 +149,7 @@ class Soak {
     taken: AbortSignal,
   ) {
     this.startedMs = request.now();
-    this.earlierSeconds = elapsedSeconds(log.results);
+    this.earlierSeconds = log.elapsedSeconds;
     // Every worker adds a listener.
     setMaxListeners(0, this.end.signal, ...(request.kill === undefined ? [] : [request.kill]));
     request.stop.addEventListener('abort', () => {
@@ -175,13 +162,14 @@ class Soak {
     });
   }
 
-  async run(): Promise<SoakEnd> {
+  async run(): Promise<LoggedEnd> {
     const { seeds, jobs, progress, forMs = Number.POSITIVE_INFINITY, watch } = this.request;
     await this.recoverResults().catch((error: unknown) => this.fail(error));
-    const before = worstPerSeed(this.log.results).filter(isFinal);
-    const done = new Set(before.map(({ seed }) => seed));
-    const left = seeds.filter((seed) => !done.has(seed));
-    for (const result of before) this.noteFailure(result);
+    const { log } = this;
+    const { size: earlierSeeds, bytes: bytesBefore } = log;
+    const left = seeds.filter((seed) => !log.isFinal(seed));
+    const before = this.summarySoFar();
+    if (before.verdicts.invalid > 0) this.noteFailure({ verdict: 'invalid' });
     progress.begin(before, left.length);
     const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
     const cancelDeadline = setLongTimeout(() => {
@@ -191,72 +179,83 @@ class Soak {
     // One shared iterator: a promise for each of a million seeds would take a gigabyte.
     const queue = left.values();
     const lanes = Array.from({ length: jobs }, () => this.runQueue(queue));
-    const unwatch = watch?.(() => ({ ...this.totals(), running: running() }));
+    const unwatch = watch?.(() => ({
+      summary: this.summarySoFar(),
+      wallSeconds: this.soakSeconds(),
+      running: running(),
+    }));
     await Promise.all(lanes);
     cancelDeadline();
     unwatch?.();
     await this.request.runner.close();
     await this.addLateFailures().catch((error: unknown) => this.fail(error));
     progress.done();
-    const closed = this.close();
-    return { ...this.ending(left.length + done.size), ...closed };
+    this.close();
+    // Seeds finish in no fixed order, so the final totals are added up in the order of the seeds.
+    const summary = log.bytes === bytesBefore ? this.summarySoFar() : new SoakSummary(log);
+    const end = endOf(log, seeds, this.ending(left), summary);
+    return { ...end, log, earlierSeeds, wallSeconds: this.soakSeconds() };
   }
 
-  /** Recovers results that earlier sessions did not log, and deletes their unfinished runs. */
+  /** Logs the failures that earlier sessions did not, and deletes their unfinished runs. */
   private async recoverResults(): Promise<void> {
     const { folder } = this.request;
-    await this.addLateFailures();
-    const done = new Map(this.log.results.map((result) => [result.seed, result]));
+    const { log } = this;
     for (const seed of folder.savedSeeds()) {
-      const logged = done.get(seed);
-      const isOpen = logged === undefined || !isFinal(logged);
+      // Beyond the state of the soak, this checks the history that a killed run has left.
+      const isOpen = mayHaveUnloggedFailure(folder, log, seed);
       const found = isOpen ? await recoverFinding(folder.runsOf(seed)) : undefined;
-      if (found !== undefined) this.log.add(this.kept(found));
-      else if (!logged?.runDir) folder.removeRuns(seed);
+      if (found !== undefined) log.include(this.kept(found));
+      else if (!log.get(seed)?.runDir) folder.removeRuns(seed);
     }
+    log.flush();
+    folder.removeSummaries();
   }
 
-  /**
-   * A local cluster outlives a valid seed. If it fails before another seed takes it, its worker
-   * saves a second run of that seed.
-   */
+  /** Logs the failures of a local cluster after the end of a valid seed. */
   private async addLateFailures(): Promise<void> {
     const { folder, progress } = this.request;
     if (targetOf(folder.plan.swarm.pins).place.kind !== 'local') return;
-    const saved = new Set(folder.savedSeeds());
-    for (const { seed, outcome } of worstPerSeed(this.log.results)) {
-      const isOver = outcome === 'valid' && saved.has(seed) && !this.running.has(seed);
+    for (const seed of folder.savedSeeds()) {
+      const isOver = !this.running.has(seed) && this.log.get(seed)?.outcome === 'valid';
       const found = isOver ? await recoverFinding(folder.runsOf(seed)) : undefined;
       if (found === undefined) continue;
       const result = this.kept(found);
-      this.log.add(result);
+      this.add(result);
       this.noteFailure(result);
       progress.say(`seed ${seed} failed after its end: ${oneLine(result.cause)}`);
     }
   }
 
+  private add(result: SeedResult): void {
+    // A result cannot be taken out of the totals, so they are added up again after a second one.
+    if (this.log.has(result.seed)) this.summary = undefined;
+    this.summary?.add(result);
+    this.log.append(result);
+  }
+
+  private summarySoFar(): SoakSummary {
+    this.summary ??= new SoakSummary(this.log);
+    return this.summary;
+  }
+
   /** Closes the log, which retries any write that failed on a full disk. */
-  private close(): Pick<SoakEnd, 'results' | 'wallSeconds'> {
+  private close(): void {
     try {
-      this.log.close();
+      this.log.flush();
     } catch (error) {
       this.fail(error);
     }
-    return this.totals();
   }
 
-  private totals(): Pick<SoakEnd, 'results' | 'wallSeconds'> {
-    return { results: sortBySeed(worstPerSeed(this.log.results)), wallSeconds: this.soakSeconds() };
-  }
-
-  private ending(seeds: number): Pick<SoakEnd, 'ending' | 'error'> {
+  /** @param left the seeds that this session had to run */
+  private ending(left: readonly string[]): Pick<SoakEnd, 'ending' | 'error'> {
     const { failure } = this;
     if (failure?.error instanceof StoreError) {
       return { ending: 'failed', error: failure.error.message };
     }
     if (failure !== undefined) throw failure.error;
-    if (worstPerSeed(this.log.results).filter(isFinal).length >= seeds)
-      return { ending: 'complete' };
+    if (left.every((seed) => this.log.isFinal(seed))) return { ending: 'complete' };
     if (this.request.stop.aborted) return { ending: 'stopped' };
     return { ending: this.hasFirstFailure ? 'failure' : 'time' };
   }
@@ -286,7 +285,7 @@ class Soak {
     progress.started(seed);
     try {
       const result = await this.resultOf(seed, this.limitsOf(seed, running));
-      if (result !== undefined) this.log.add(result);
+      if (result !== undefined) this.add(result);
       if (result?.runDir === '') this.request.folder.removeRuns(seed);
       if (result !== undefined) this.noteFailure(result);
       progress.ended(seed, result);
@@ -347,8 +346,7 @@ class Soak {
     const { folder, keepPassing, runner, progress } = this.request;
     const { plan } = folder;
     // Nothing has tried to start a local cluster before its first seed.
-    const isFirst =
-      targetOf(plan.swarm.pins).place.kind === 'local' && this.log.results.length === 0;
+    const isFirst = targetOf(plan.swarm.pins).place.kind === 'local' && this.log.size === 0;
     const out = folder.runsOf(seed);
     const end = await runner.run(seed, { plan, limits, keepPassing, out, isFirst });
     if (end === undefined || wasCutTooShort(end)) {
@@ -358,7 +356,7 @@ class Soak {
       return undefined;
     }
     // The workers of a queue may have another release.
-    const ended = upgradedSeed(end);
+    const ended = RESULT_FORMAT.upgrade(end, `the result of seed ${seed}`);
     const result = this.kept(
       hasOtherGenerator(plan.swarm) ? { ...ended, newerGenerator: true } : ended,
     );

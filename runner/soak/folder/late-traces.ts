@@ -6,31 +6,34 @@ import { withTracedCause } from '../../signatures/violations.ts';
 import { signaturesOf } from '../../store/json-fields.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { appendResults, type SeedResult } from './results-log.ts';
-import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
+import type { ResultsLog } from './results-log.ts';
+import type { SeedResult } from './seed-result.ts';
+import type { SoakFolder } from './soak-folder.ts';
 
 /**
- * Adds the traced causes of some saved runs to their results, and logs those again for a resumed
- * or merged soak. Undefined if the results have them already.
+ * Logs the results of some saved runs again, with their traced causes. Returns false if the results
+ * have them already.
  *
  * @param runs relative to the folder of the soak
  */
-export function withLateTraces(
+export function logLateTraces(
   folder: SoakFolder,
-  results: readonly SeedResult[],
+  log: ResultsLog,
   runs: readonly string[],
-): SeedResult[] | undefined {
-  const traced = results
-    .filter(({ runDir }) => runs.includes(runDir))
-    .flatMap((result) => tracedResult(folder, result) ?? []);
-  if (traced.length === 0) return undefined;
+): boolean {
+  const traced: SeedResult[] = [];
+  for (const result of log) {
+    const again = runs.includes(result.runDir) ? tracedResult(folder, result) : undefined;
+    if (again !== undefined) traced.push(again);
+  }
+  for (const result of traced) log.include(result);
   try {
-    appendResults(folder.file(SOAK_FILES.results), traced);
+    log.flush();
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     warn(error.message);
   }
-  return results.map((result) => traced.find(({ seed }) => seed === result.seed) ?? result);
+  return traced.length > 0;
 }
 
 function tracedResult(folder: SoakFolder, result: SeedResult): SeedResult | undefined {

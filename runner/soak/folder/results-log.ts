@@ -1,211 +1,157 @@
-import { existsSync, readFileSync, truncateSync } from 'node:fs';
-import { UsageError } from '../../../base/usage-error.ts';
-import type { VerdictKind } from '../../../checker/checker.ts';
-import type { BaseComparison } from '../../../reports/model/base-comparison.ts';
-import type { Coverage } from '../../../reports/model/coverage.ts';
-import type { ResultCounters } from '../../../reports/model/result-counters.ts';
-import type { FailureAdvice, Headline } from '../../../reports/model/run-summary.ts';
-import type { SoakOutcome } from '../../../reports/model/soak-outcome.ts';
-import type { Violation } from '../../../rules/violation.ts';
+import { existsSync, truncateSync } from 'node:fs';
 import { AppendFile } from '../../store/append-file.ts';
-import type { FurtherFailure } from '../../store/json-fields.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { upgradedSeed } from '../../store/upgrade/soak-results.ts';
-import { worseOutcome } from './soak-outcome.ts';
-
-/** Counts of the operations, faults and cluster events of a run. */
-export interface Reach {
-  readonly case: string;
-  readonly operations: number;
-  /** Faults that took effect. */
-  readonly faults: number;
-  /** Counts of rare cluster events, by name. */
-  readonly events: Readonly<Record<string, number>>;
-}
+import { type LinePosition, type LogLine, LogReader, RESULT_FORMAT } from '../read/log-lines.ts';
+import { compareSeeds, isFinal, type SeedResult, supersedes } from './seed-result.ts';
 
 /**
- * The result of one seed: a line of the results log. Times are wall time unless named otherwise.
+ * The results of a soak, one for each seed, in the order of the seeds. Only the position of each in
+ * the results log is held in memory, and an iteration reads them again.
+ *
+ * Damaged lines are skipped. `../state/soak-state.ts` notices the results that they leave missing.
  */
-export interface SeedResult extends FailureAdvice {
-  /** The seed as a decimal string. */
-  readonly seed: string;
-  /** How the run ended, such as `valid`, `invalid` or `hung`. */
-  readonly outcome: SoakOutcome;
-  /** Verdict on the database; `unknown` also for harness errors. */
-  readonly verdict: VerdictKind;
-  /** The check or harness component that failed; empty for a valid seed. */
-  readonly check: string;
-  /** Reason for the outcome, in one sentence. */
-  readonly cause: string;
-  /** The violation with its evidence; absent without one. */
-  readonly headline?: Headline;
-  /** All its violations, or the reason for no verdict; absent if there is neither. */
-  readonly violations?: readonly Violation[];
-  /** The comparison with the build that `--base` names; absent without that flag. */
-  readonly base?: BaseComparison;
-  /** Identifies the failure; absent if the run has no verdict. */
-  readonly signature?: string;
-  /** Signatures of its other symptoms; absent if there are none. */
-  readonly also?: readonly string[];
-  /** Its failures that are independent of that one; absent if none. */
-  readonly further?: readonly FurtherFailure[];
-  /** Signatures of its violations that the configuration expects; absent if there are none. */
-  readonly expected?: readonly string[];
-  /** Present if one of those left checks undecided. */
-  readonly isCutShort?: true;
-  /** Present if it failed only for known defects of TiDB. */
-  readonly hasOnlyKnownDefects?: true;
-  /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */
-  readonly endedEarly?: true;
-  /** Present if this seed had a newer generator than the one that began the soak. */
-  readonly newerGenerator?: true;
-  /** Shell command that runs this seed again. */
-  readonly command: string;
-  /** Run folder, relative to the soak folder; empty if the run was not saved. */
-  readonly runDir: string;
-  /** Such as `simulated TiDB v8.5.0`; absent if the run did not finish. */
-  readonly target?: string;
-  /** Trace hash; empty if the run did not finish. */
-  readonly hash: string;
-  /** Whether the seed was run twice and the traces were compared. */
-  readonly compared: boolean;
-  /** Duration of the run in virtual time. */
-  readonly simulatedSeconds: number;
-  /** Wall time of the run, as measured by the worker. */
-  readonly wallSeconds: number;
-  /** Peak resident memory of the worker, in bytes. */
-  readonly peakMemoryBytes: number;
-  /** Nemeses of the run. */
-  readonly nemeses: readonly string[];
-  /** Counts of the run; absent if it did not finish. */
-  readonly reach?: Reach;
-  /** The counters of its checks; absent if it did not finish. */
-  readonly counters?: ResultCounters;
-  /** Coverage of the run; absent if it did not finish. */
-  readonly coverage?: Coverage;
-  /** Checks that examined a case, separated by commas to keep a million results small. */
-  readonly exercised?: string;
-  /** The other checks of the run, in the same format. */
-  readonly notExercised?: string;
-  /** One bit for each rare path taken and fault point fired; `summary.json` has their names. */
-  readonly reached?: string;
-  /** The second faults that acted, in the encoding of `name-list.ts`; absent if none did. */
-  readonly pairs?: string;
-  /** The edge cases that operators of generated SQL met, in the same encoding. */
-  readonly combinations?: string;
-  /** The styles, schema changes, table features and switches that ran, separated by commas. */
-  readonly dimensions?: string;
-  /** The seeds that its local cluster had run before; absent for a new cluster. */
-  readonly earlierSeeds?: readonly string[];
-  /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
-  readonly soakSeconds: number;
-}
+export class ResultsLog implements Iterable<SeedResult> {
+  /** Wall time of the soak at its latest result. */
+  elapsedSeconds = 0;
+  /** Whether a seed is invalid. */
+  hasFailure = false;
+  /** The size of the file. */
+  bytes = 0;
+  /** For each seed, an index into `offsets` and `lengths`, or a result that is not in the file. */
+  private readonly entries = new Map<string, number | SeedResult>();
+  private readonly offsets: number[] = [];
+  private readonly lengths: number[] = [];
+  /** The few seeds that were cut short, and that a resumed soak runs again. */
+  private readonly unfinished = new Set<string>();
+  private lastLine: LogLine | undefined;
+  private file: AppendFile | undefined;
 
-/**
- * The results log of a soak: one JSON line per finished seed. Each line is flushed immediately, so
- * that no result is lost if the soak is killed.
- */
-export class ResultsLog {
-  /** All results, starting with those of earlier sessions. */
-  readonly results: SeedResult[];
-  private readonly file: AppendFile;
-
-  /** Opens or creates a log. Throws a `UsageError` if the file is not a results log. */
-  constructor(path: string) {
-    this.results = readResultsLog(path);
-    this.file = new AppendFile(path);
+  /** Reads the log, if it exists. Only `append` changes the file. */
+  constructor(private readonly path: string) {
+    if (!existsSync(path)) return;
+    const reader = new LogReader(path);
+    try {
+      for (const line of reader.lines()) {
+        if (line.result && this.accepts(line.result)) this.enter(line.result, line);
+        this.bytes += line.length;
+        this.lastLine = line;
+      }
+    } finally {
+      reader.close();
+    }
   }
 
-  add(result: SeedResult): void {
-    this.results.push(result);
-    this.file.append(`${JSON.stringify(result)}\n`);
-    this.file.flush();
+  /** The number of seeds that have a result. */
+  get size(): number {
+    return this.entries.size;
   }
 
-  close(): void {
-    this.file.close();
+  has(seed: string): boolean {
+    return this.entries.has(seed);
   }
-}
 
-/** Reads one result per seed. A last line that a kill left incomplete is truncated. */
-export function readResultsLog(path: string): SeedResult[] {
-  if (!existsSync(path)) return [];
-  const bytes = readFileSync(path);
-  const whole = bytes.lastIndexOf('\n') + 1;
-  if (whole < bytes.length) StoreError.guard(path, () => truncateSync(path, whole));
-  return resultsIn(path, bytes);
-}
-
-/** Like {@link readResultsLog}, for a log that a soak may be writing: nothing is truncated. */
-export function peekResultsLog(path: string): SeedResult[] {
-  return existsSync(path) ? resultsIn(path, readFileSync(path)) : [];
-}
-
-function resultsIn(path: string, bytes: Buffer): SeedResult[] {
-  const whole = bytes.lastIndexOf('\n') + 1;
-  const results: SeedResult[] = [];
-  // Line by line: the log of a million seeds is longer than the longest string.
-  for (let start = 0; start < whole; ) {
-    const end = bytes.indexOf('\n', start);
-    results.push(parseLine(`${path}:${results.length + 1}`, bytes.toString('utf8', start, end)));
-    start = end + 1;
+  /** Whether a seed needs no further run. */
+  isFinal(seed: string): boolean {
+    return this.entries.has(seed) && !this.unfinished.has(seed);
   }
-  return worstPerSeed(results);
-}
 
-/** Adds to a log that no soak has open, or creates it. */
-export function appendResults(path: string, results: readonly SeedResult[]): void {
-  const file = new AppendFile(path);
-  for (const result of results) file.append(`${JSON.stringify(result)}\n`);
-  file.close();
-}
-
-/** Wall time of the soak at its latest result. */
-export function elapsedSeconds(results: readonly SeedResult[]): number {
-  // Not `Math.max(...)`: the seeds of one night exceed the limit on arguments.
-  return results.reduce((latest, { soakSeconds }) => Math.max(latest, soakSeconds), 0);
-}
-
-/** Whether a seed needs no further run: it was not cut short, or has failed already. */
-export function isFinal({ endedEarly, outcome }: SeedResult): boolean {
-  return endedEarly === undefined || outcome !== 'valid';
-}
-
-/** Keeps the worst result of each seed, or else its longest, at the position of its first. */
-export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
-  const kept = new Map<string, SeedResult>();
-  for (const result of results) {
-    const known = kept.get(result.seed);
-    const isWorse =
-      known === undefined || worseOutcome(known.outcome, result.outcome) !== known.outcome;
-    const isLonger =
-      !isWorse &&
-      !isFinal(known) &&
-      (isFinal(result) || result.simulatedSeconds > known.simulatedSeconds);
-    if (isWorse || isLonger || isRevision(known, result)) kept.set(result.seed, result);
+  get(seed: string): SeedResult | undefined {
+    const [result] = this.has(seed) ? this.resultsOf([seed]) : [];
+    return result;
   }
-  return [...kept.values()];
-}
 
-/** A saved run is logged again when a late replay has traced its failure. */
-function isRevision(known: SeedResult, later: SeedResult): boolean {
-  const isSameRun = later.runDir !== '' && later.runDir === known.runDir;
-  return isSameRun && later.outcome === known.outcome && later.headline !== undefined;
-}
+  [Symbol.iterator](): Iterator<SeedResult> {
+    return this.resultsOf([...this.entries.keys()].sort(compareSeeds));
+  }
 
-/** Sorts by seed, because the order in which workers finish is not deterministic. */
-export function sortBySeed(results: readonly SeedResult[]): SeedResult[] {
-  return results.toSorted(bySeed);
-}
+  /** Adds a result without writing it, unless the seed has one that it does not supersede. */
+  include(result: SeedResult): void {
+    if (this.accepts(result)) this.enter(result);
+  }
 
-export function bySeed({ seed: a }: SeedResult, { seed: b }: SeedResult): number {
-  return a.length - b.length || (a < b ? -1 : Number(a > b));
-}
+  /** Like `include`, but the result is on disk on return, so that a kill cannot lose it. */
+  append(result: SeedResult): void {
+    if (!this.accepts(result)) return;
+    // On a full disk the result still counts for the verdict.
+    this.enter(result);
+    this.write(result);
+  }
 
-function parseLine(place: string, line: string): SeedResult {
-  try {
-    return upgradedSeed(JSON.parse(line) as SeedResult);
-  } catch {
-    throw new UsageError(`${place}: expected a line of JSON; is this the results log of a soak?`);
+  /** Writes the results that are only in memory, and closes the file. */
+  flush(): void {
+    try {
+      for (const entry of this.entries.values()) if (typeof entry !== 'number') this.write(entry);
+    } finally {
+      this.closeFile();
+    }
+  }
+
+  private accepts(result: SeedResult): boolean {
+    this.elapsedSeconds = Math.max(this.elapsedSeconds, result.soakSeconds);
+    const known = this.get(result.seed);
+    return known === undefined || supersedes(result, known);
+  }
+
+  private enter(result: SeedResult, line?: LinePosition): void {
+    this.entries.set(result.seed, line === undefined ? result : this.offsets.length);
+    if (line !== undefined) {
+      this.offsets.push(line.offset);
+      this.lengths.push(line.length);
+    }
+    this.hasFailure ||= result.verdict === 'invalid';
+    if (isFinal(result)) this.unfinished.delete(result.seed);
+    else this.unfinished.add(result.seed);
+  }
+
+  private write(result: SeedResult): void {
+    this.file ??= this.openFile();
+    const text = `${JSON.stringify(RESULT_FORMAT.stamp(result))}\n`;
+    this.file.writeNow(text);
+    const length = Buffer.byteLength(text);
+    this.enter(result, { offset: this.bytes, length });
+    this.bytes += length;
+  }
+
+  /** The next line must not begin in the middle of one that a kill has left incomplete. */
+  private openFile(): AppendFile {
+    const { lastLine, path } = this;
+    const isOpen = lastLine?.isTerminated === false;
+    if (isOpen && lastLine.result === undefined) {
+      StoreError.guard(path, () => truncateSync(path, lastLine.offset));
+      this.bytes = lastLine.offset;
+    }
+    const file = new AppendFile(path);
+    if (isOpen && lastLine.result !== undefined) {
+      file.writeNow('\n');
+      this.bytes++;
+    }
+    this.lastLine = undefined;
+    return file;
+  }
+
+  private closeFile(): void {
+    this.file?.close();
+    this.file = undefined;
+  }
+
+  private *resultsOf(seeds: readonly string[]): Generator<SeedResult> {
+    let reader: LogReader | undefined;
+    try {
+      for (const seed of seeds) {
+        const entry = this.entries.get(seed) as number | SeedResult;
+        if (typeof entry !== 'number') {
+          yield entry;
+          continue;
+        }
+        reader ??= new LogReader(this.path);
+        const [offset = 0, length = 0] = [this.offsets[entry], this.lengths[entry]];
+        const result = reader.resultAt({ offset, length });
+        if (result?.seed !== seed)
+          throw new StoreError(this.path, new Error('another process has changed it'));
+        yield result;
+      }
+    } finally {
+      reader?.close();
+    }
   }
 }

@@ -1,15 +1,18 @@
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { findSource } from '../../settings/project-path.ts';
 import { makeFolder, newFolder } from '../../store/make-folder.ts';
-import { replaceFile } from '../../store/replace-file.ts';
-import { runsIn } from '../../store/run-folder.ts';
+import { type FileContent, replaceFile } from '../../store/replace-file.ts';
+import { foldersIn, isSeed, runsIn } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { fromSoakFile, toSoakFile } from '../../store/upgrade/soak.ts';
 import { versions } from '../../store/version.ts';
+import { RECORD_FORMAT, readSoakRecord } from '../read/record.ts';
+import { readSoakSummary } from '../read/summary.ts';
+import type { SoakReport } from '../summary/soak-report.ts';
 import type { Swarm } from '../swarm.ts';
+import type { Digests } from './digests.ts';
 import { inProject, withFiles } from './plan-files.ts';
 import type { Shard } from './soak-seeds.ts';
 
@@ -37,6 +40,9 @@ export const SOAK_FILES = {
   text: 'summary.txt',
 } as const;
 
+/** The page that lists all runs and soaks of a store. */
+export const INDEX = 'index.html';
+
 /** Folder of all soaks inside the store. */
 const SOAKS = 'soak';
 
@@ -63,6 +69,8 @@ export interface SoakRecord {
   readonly seeds: string;
   /** The shard that runs here; absent if all seeds do. */
   readonly shard?: Shard;
+  /** The digests of what it tests, by name; absent if its release recorded none. */
+  readonly digests?: Digests;
 }
 
 /** The folder of a soak: `<out>/soak/<time>/`, or the one given by `--folder`. */
@@ -78,7 +86,10 @@ export class SoakFolder {
     path: string | undefined,
     plan: SoakPlan,
     seeds: string,
-    shard?: Shard,
+    {
+      shard,
+      digests,
+    }: { readonly shard?: Shard | undefined; readonly digests?: Digests | undefined } = {},
   ): SoakFolder {
     const startedAt = new Date().toISOString();
     const record: SoakRecord = {
@@ -89,9 +100,10 @@ export class SoakFolder {
       seeds,
       project: process.cwd(),
       ...(shard === undefined ? {} : { shard }),
+      ...(digests && { digests }),
     };
     const place = path ?? newFolder(join(out, SOAKS), '', startedAt);
-    claimFolder(place, `${JSON.stringify({ ...record, plan: toSoakFile(plan) }, null, 2)}\n`);
+    claimFolder(place, `${JSON.stringify(RECORD_FORMAT.stamp(record), null, 2)}\n`);
     return new SoakFolder(place, record);
   }
 
@@ -100,7 +112,7 @@ export class SoakFolder {
     const file = join(path, SOAK_FILES.record);
     if (!existsSync(file))
       throw new UsageError(`${path} is not a soak folder: it has no ${SOAK_FILES.record}`);
-    return new SoakFolder(path, parseRecord(file, readFileSync(file, 'utf8')));
+    return new SoakFolder(path, readSoakRecord(file));
   }
 
   /** Whether a folder holds a soak. */
@@ -120,10 +132,10 @@ export class SoakFolder {
   static find(out: string, soak: string): SoakFolder {
     if (SoakFolder.isOne(soak)) return SoakFolder.open(soak);
     const all = SoakFolder.all(out);
-    const found = soak === 'last' ? all.at(-1) : all.find((path) => basename(path) === soak);
+    const newest = all.toSorted((a, b) => startOf(a) - startOf(b)).at(-1);
+    const found = soak === 'last' ? newest : all.find((path) => basename(path) === soak);
     if (found !== undefined) return SoakFolder.open(found);
-    const known =
-      all.length === 0 ? `no soaks in ${join(out, SOAKS)}/` : `the newest is ${all.at(-1)}`;
+    const known = all.length === 0 ? `no soaks in ${join(out, SOAKS)}/` : `the newest is ${newest}`;
     throw new UsageError(`no soak "${soak}": expected a soak folder, its name, or last (${known})`);
   }
 
@@ -150,7 +162,19 @@ export class SoakFolder {
     return join(this.path, name);
   }
 
-  write(name: string, text: string): void {
+  /** Undefined if the soak has not ended, or if the file is damaged. */
+  readSummary(): SoakReport | undefined {
+    return readSoakSummary(this.file(SOAK_FILES.summary), this.record.plan);
+  }
+
+  /** Deletes what states the verdict of an earlier session, which a new one may change. */
+  removeSummaries(): void {
+    const { summary, figures, junit, text } = SOAK_FILES;
+    for (const path of [summary, figures, junit, text].map((name) => this.file(name)))
+      StoreError.guard(path, () => rmSync(path, { force: true }));
+  }
+
+  write(name: string, text: FileContent): void {
     replaceFile(this.file(name), text);
   }
 
@@ -177,13 +201,29 @@ export class SoakFolder {
 
   savedSeeds(): string[] {
     const runs = this.file(SOAK_FILES.runs);
-    return existsSync(runs) ? readdirSync(runs) : [];
+    return foldersIn(runs)
+      .map((path) => basename(path))
+      .filter(isSeed);
   }
 }
 
-/** Fails if another soak has begun in the folder since it was found empty. */
+/** When a soak began, in ms. If its record is damaged, the time of that file has to do. */
+function startOf(path: string): number {
+  const recorded = ifPossible(() => Date.parse(SoakFolder.open(path).record.startedAt));
+  return recorded ?? statSync(join(path, SOAK_FILES.record)).mtimeMs;
+}
+
+/** Fails if the folder has a file that the soak would replace, or if another soak has begun there. */
 function claimFolder(path: string, record: string): void {
   const file = join(path, SOAK_FILES.record);
+  const taken = Object.values(SOAK_FILES).find(
+    (name) => name !== SOAK_FILES.record && lstatSync(join(path, name), { throwIfNoEntry: false }),
+  );
+  if (taken !== undefined) {
+    throw new UsageError(
+      `--folder: ${path} holds no soak, and a soak would replace ${join(path, taken)}: name a new folder`,
+    );
+  }
   StoreError.guard(path, () => makeFolder(path));
   try {
     writeFileSync(file, record, { flag: 'wx' });
@@ -193,12 +233,4 @@ function claimFolder(path: string, record: string): void {
     rmSync(file, { force: true });
     throw new StoreError(file, error);
   }
-}
-
-function parseRecord(file: string, text: string): SoakRecord {
-  const record = ifPossible(() => JSON.parse(text) as SoakRecord);
-  if (record === undefined) throw new UsageError(`${file}: not JSON`);
-  if (record.schema === 'wavetank.soak-record/1')
-    return { ...record, plan: fromSoakFile(record.plan) };
-  throw new UsageError(`${file}: schema ${String(record.schema)}, expected wavetank.soak-record/1`);
 }

@@ -1,6 +1,6 @@
 import { parseRange, parseSeed, type Scalar } from '../../settings/scalar.ts';
 
-/** Maximum number of seeds in a soak; all of them are held in memory. */
+/** Maximum number of seeds in a soak; their numbers are held in memory. */
 const SEEDS_MAX = 1_000_000n;
 
 /** The seeds of a soak that ends with its time, its first failure, or an interrupt. */

@@ -2,9 +2,11 @@
 
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import { targetOf } from '../../settings/target.ts';
-import { recordsVersion } from '../../store/upgrade/soak.ts';
 import type { Swarm } from '../swarm.ts';
 import { streamsOf } from './draws.ts';
+
+/** Earlier generators did not record the version of the servers, on which dimensions depend. */
+const FIRST_WITH_TURNS = 7;
 
 /** Whether a seed has a dimension. */
 export type HasDimension = (dimension: string) => boolean;
@@ -12,7 +14,7 @@ export type HasDimension = (dimension: string) => boolean;
 /** Undefined if the seed is not varied. */
 export function dimensionsOfSeed(seed: string, swarm: Swarm): HasDimension | undefined {
   if (targetOf(swarm.pins).isSimulated) return byChance(seed);
-  return recordsVersion(swarm) ? byTurns(seed) : undefined;
+  return (swarm.generatorVersion ?? 1) >= FIRST_WITH_TURNS ? byTurns(seed) : undefined;
 }
 
 /** Half of the simulated seeds keep the plain statements, which cost less. */

@@ -4,7 +4,7 @@ import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
 import type { Template } from '../../../nemesis/faults/fault.ts';
 import { neverRan } from '../../../reports/summary/run-warnings.ts';
 import type { Settings } from '../../settings/settings.ts';
-import { dimensionsOfSoak, leftOutOfSoak } from '../summary/soak-dimensions.ts';
+import { DimensionTotals, dimensionsOfSoak, leftOutOfSoak } from '../summary/soak-dimensions.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
 import { rowsOfSoak } from '../summary/soak-rows.ts';
 import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
@@ -68,9 +68,15 @@ test('a local seed with schema changes has no outages of other nemeses', () => {
   expect(nemeses).toEqual(['region-shuffle', 'schema_changes']);
 });
 
+function totalsOf(dimensions: string): DimensionTotals {
+  const totals = new DimensionTotals();
+  totals.add({ dimensions });
+  return totals;
+}
+
 test('the result of a soak names the dimensions that never ran', () => {
   const plan = { case: 'all', swarm: SWARM, checkDeterminism: false };
-  const idle = neverRan(dimensionsOfSoak(plan, [{ dimensions: 'prepared,add-index' }]));
+  const idle = neverRan(dimensionsOfSoak(plan, totalsOf('prepared,add-index')));
   expect(idle).toEqual(expect.arrayContaining(['savepoint', 'cancel-job', 'partitions']));
   expect(idle).not.toContain('prepared');
 });
@@ -89,9 +95,11 @@ describe('a soak that expects the known defects', () => {
     return new Set(all.filter(Boolean));
   };
   const resultOf = (swarm: Swarm, dimensions = 'prepared', exercised = ''): string => {
-    const leftOut = leftOutOfSoak({ case: 'all', swarm, checkDeterminism: false }, [
-      { dimensions, exercised },
-    ]);
+    const leftOut = leftOutOfSoak(
+      { case: 'all', swarm, checkDeterminism: false },
+      totalsOf(dimensions),
+      new Set(exercised.split(',')),
+    );
     return rowsOfSoak({ leftOut, failures: [] } as unknown as SoakReport)
       .flatMap(({ name, lines }) => [name, ...lines])
       .join();

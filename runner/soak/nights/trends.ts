@@ -1,4 +1,5 @@
 /** The figures of a store's soaks over the nights, and the nights that are clearly worse. */
+
 import { basename } from 'node:path';
 import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
@@ -7,7 +8,7 @@ import { typicalFigures } from '../../../reports/comparison/typical-value.ts';
 import type { ResultComparison } from '../../../reports/model/comparison.ts';
 import type { NightlyTrend, TrendNight } from '../../../reports/model/store-index.ts';
 import { SoakFolder } from '../folder/soak-folder.ts';
-import { readSummary } from '../summary/soak-history.ts';
+import { readSoakState } from '../state/soak-state.ts';
 import { comparedSoak, loadKeyOf } from './compared-soak.ts';
 import { NIGHTS_COMPARED, standingOf } from './night-standing.ts';
 import { readFigures } from './soak-figures.ts';
@@ -45,7 +46,7 @@ export function readTrends(
 
 function readNight(folder: SoakFolder): Night[] {
   const runs = readFigures(folder);
-  const report = runs?.length ? readSummary(folder) : undefined;
+  const report = runs?.length ? readSoakState(folder).report : undefined;
   if (!runs || !report) return [];
   const result = comparedSoak(folder, report, runs);
   return [{ folder, result, title: report.case, version: report.target }];

@@ -6,9 +6,8 @@ import { formatCommand } from '../../../base/format-command.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { FILES, foldersIn, isSeed, RunFolder, runsIn } from '../../store/run-folder.ts';
-import { peekResultsLog } from '../folder/results-log.ts';
+import { ResultsLog } from '../folder/results-log.ts';
 import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
-import { readSummary } from '../summary/soak-history.ts';
 
 const SEE_RUNS = `see: ${formatCommand('list', ['runs'])}`;
 
@@ -59,9 +58,9 @@ function adviceOn(seed: string, soaks: readonly string[]): string {
 function commandOf(seed: string, path: string): string | undefined {
   return ifPossible(() => {
     const soak = SoakFolder.open(path);
-    const failure = readSummary(soak)?.failures.find(({ seeds }) => seeds[0] === seed);
+    const failure = soak.readSummary()?.failures.find(({ seeds }) => seeds[0] === seed);
     if (failure !== undefined) return failure.command;
-    return peekResultsLog(soak.file(SOAK_FILES.results)).find((one) => one.seed === seed)?.command;
+    return new ResultsLog(soak.file(SOAK_FILES.results)).get(seed)?.command;
   });
 }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { FILES } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
 import type { SoakFolder } from '../folder/soak-folder.ts';
-import { readSummary } from '../summary/soak-history.ts';
+import { readSoak } from '../state/read-soak.ts';
 import { ownRuns, ownSoaks } from './own-files.ts';
 
 export interface SizeLimitResult {
@@ -24,11 +24,14 @@ interface SizedRun {
   readonly bytes: number;
   /** The position of the failure whose example it is, the worst first; after all others if none. */
   readonly rank: number;
+  /** Whether its violation is in no other file, because its soak was killed. */
+  readonly isOnlyEvidence: boolean;
 }
 
 /**
  * Deletes saved runs of soaks until the results folder fits. The servers' data goes first, then the
- * largest runs that no summary names, and the example of the worst failure last.
+ * largest runs that no summary names, and the example of the worst failure last. A run stays if
+ * it is the only evidence of a failure.
  */
 export function limitSize(out: string, maxBytes: number): SizeLimitResult {
   let bytes = sizeOf(out);
@@ -36,16 +39,17 @@ export function limitSize(out: string, maxBytes: number): SizeLimitResult {
   // A run that exceeds the limit alone must go anyway, so no other run is deleted for its sake.
   const isTooLarge = (run: SizedRun): number => Number(run.bytes > maxBytes);
   all.sort((a, b) => isTooLarge(b) - isTooLarge(a) || b.rank - a.rank || b.bytes - a.bytes);
-  const deleteWhileTooLarge = (pathOf: (run: SizedRun) => string): SizedRun[] =>
-    all.filter((run) => {
+  const deleteWhileTooLarge = (runs: SizedRun[], pathOf: (run: SizedRun) => string): SizedRun[] =>
+    runs.filter((run) => {
       const path = pathOf(run);
       const size = bytes > maxBytes ? sizeOf(path) : 0;
       if (size > 0) StoreError.guard(path, () => rmSync(path, { recursive: true }));
       bytes -= size;
       return size > 0;
     });
-  const withoutData = deleteWhileTooLarge(({ path }) => join(path, FILES.serverData));
-  const deleted = deleteWhileTooLarge(({ path }) => path);
+  const withoutData = deleteWhileTooLarge(all, ({ path }) => join(path, FILES.serverData));
+  const logged = all.filter(({ isOnlyEvidence }) => !isOnlyEvidence);
+  const deleted = deleteWhileTooLarge(logged, ({ path }) => path);
   return {
     runs: deleted.length,
     serverData: withoutData.filter((run) => !deleted.includes(run)).length,
@@ -55,13 +59,15 @@ export function limitSize(out: string, maxBytes: number): SizeLimitResult {
 }
 
 function sizedRuns(soak: SoakFolder): SizedRun[] {
-  const examples = (readSummary(soak)?.failures ?? []).map(({ runDir, harms }) =>
+  const { report, unloggedRuns } = readSoak(soak);
+  const examples = report.failures.map(({ runDir, harms }) =>
     [runDir, ...harms.map((harm) => harm.runDir)].flatMap((dir) => (dir ? soak.file(dir) : [])),
   );
   return ownRuns(soak).map((path) => {
     const at = examples.findIndex((paths) => paths.includes(path));
     const bytes = sizeOf(path) - sizeOf(join(path, FILES.serverData));
-    return { soak: soak.path, path, bytes, rank: at < 0 ? Number.MAX_SAFE_INTEGER : at };
+    const rank = at < 0 ? Number.MAX_SAFE_INTEGER : at;
+    return { soak: soak.path, path, bytes, rank, isOnlyEvidence: unloggedRuns.includes(path) };
   });
 }
 

@@ -18,8 +18,10 @@ import { signaturesOf } from '../../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../../store/run-folder.ts';
 import { readRunStatus } from '../../store/run-status.ts';
 import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
+import { readSoak } from '../state/read-soak.ts';
 import { linksOfFailures, withReplay } from '../summary/failure-links.ts';
-import { describeNotSeen, readSummary } from '../summary/soak-history.ts';
+import { describeNotSeen } from '../summary/soak-history.ts';
+import type { SoakReport } from '../summary/soak-report.ts';
 import { rowsOfSoak } from '../summary/soak-rows.ts';
 import { targetOfSoak } from '../summary/soak-target.ts';
 import { testedBySoak } from '../summary/soak-totals.ts';
@@ -92,8 +94,14 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
   return [row];
 }
 
-/** @param report for a soak that was killed, its results so far */
-export function indexSoak(out: string, soak: SoakFolder, report = readSummary(soak)): IndexedSoak {
+/** Undefined for a soak that has not ended, unless it has failed already. */
+function reportSoFar(soak: SoakFolder): SoakReport | undefined {
+  const { status, report } = readSoak(soak);
+  const hasVerdict = status === 'ended' || status === 'damaged' || report.verdict === 'invalid';
+  return hasVerdict ? report : undefined;
+}
+
+export function indexSoak(out: string, soak: SoakFolder, report = reportSoFar(soak)): IndexedSoak {
   const { path, record } = soak;
   const { commit, ciRun } = record.versions;
   const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);

@@ -10,12 +10,9 @@ import { replaceFile } from '../../store/replace-file.ts';
 import { FILES, runsIn } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { isClosedPage } from '../../store/upgrade/index-page.ts';
-import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
+import { INDEX, SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import { readTrends } from '../nights/trends.ts';
 import { indexRun, readStore } from './read-store.ts';
-
-/** The page that lists all runs and soaks of a store. */
-export const INDEX = 'index.html';
 
 /**
  * Writes the index page of a store, including soaks outside it. A rendering error is only a

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BriefFinding } from '../../../checker/contract/finding.ts';
-import { sampleResult } from '../../../testing/samples/sample-soak.ts';
-import { expectedOfRun, expectedOfSoak, expectedRows } from './expected-findings.ts';
+import { sampleResult, sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
+import { expectedOfRun, expectedRows } from './expected-findings.ts';
 
 const HANG: BriefFinding = {
   signature: 'hang: Sort',
@@ -23,7 +23,7 @@ function rowsOf(findings: readonly BriefFinding[], ...violated: string[]): strin
     outcome: checks.length > 0 ? 'invalid' : 'valid',
     ...expectedOfRun({ findings, checks: [...checks, passed] }),
   });
-  return expectedRows(expectedOfSoak([seed]))
+  return expectedRows(sampleSoakReport([seed]))
     .flatMap(({ name, lines }) => [name, ...lines])
     .join();
 }

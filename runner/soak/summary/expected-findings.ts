@@ -1,7 +1,7 @@
 /** A valid seed leaves no run, so its soak shows the violations that the configuration expected. */
 
 import { counted } from '../../../base/counted.ts';
-import { countNames } from '../../../checker/counters.ts';
+import { NameCounts } from '../../../checker/counters.ts';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
@@ -11,7 +11,7 @@ import type { FailureAdvice, RunSummary } from '../../../reports/model/run-summa
 import { rowWith } from '../../../reports/summary/result-rows.ts';
 import { expectedIn } from '../../../reports/wording/expected.ts';
 import { entryOf, isListed } from '../../signatures/entry.ts';
-import type { SeedResult } from '../folder/results-log.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
 import type { SoakReport } from './soak-report.ts';
 
 export function expectedOfRun(
@@ -29,18 +29,28 @@ export function expectedOfRun(
   };
 }
 
-export function expectedOfSoak(
-  results: readonly SeedResult[],
-): Pick<SoakReport, 'expected' | 'cutShort' | 'hasOnlyKnownDefects'> {
-  const entries = results.flatMap(({ expected = [] }) => expected);
-  const failed = results.filter(({ outcome }) => outcome !== 'valid');
-  const areKnown = failed.length > 0 && failed.every((seed) => seed.hasOnlyKnownDefects);
-  const cutShort = results.filter(({ isCutShort }) => isCutShort).length;
-  return {
-    ...(cutShort > 0 && { cutShort }),
-    ...(entries.length > 0 && { expected: countNames(entries) }),
-    ...(areKnown && { hasOnlyKnownDefects: true }),
-  };
+/** Counts the seeds with each expected violation. */
+export class ExpectedTotals {
+  private readonly entries = new NameCounts();
+  private cutShort = 0;
+  /** Undefined until a seed has failed. */
+  private hasOnlyKnownDefects: boolean | undefined;
+
+  add({ expected = [], isCutShort, outcome, hasOnlyKnownDefects }: SeedResult): void {
+    for (const entry of expected) this.entries.add(entry);
+    if (isCutShort) this.cutShort++;
+    if (outcome !== 'valid' && this.hasOnlyKnownDefects !== false)
+      this.hasOnlyKnownDefects = hasOnlyKnownDefects === true;
+  }
+
+  fields(): Pick<SoakReport, 'expected' | 'cutShort' | 'hasOnlyKnownDefects'> {
+    const { entries, cutShort, hasOnlyKnownDefects } = this;
+    return {
+      ...(cutShort > 0 && { cutShort }),
+      ...(entries.names().length > 0 && { expected: entries.toRecord() }),
+      ...(hasOnlyKnownDefects && { hasOnlyKnownDefects }),
+    };
+  }
 }
 
 export function expectedRows({

@@ -1,3 +1,4 @@
+import { NameCounts } from '../../../checker/counters.ts';
 import { hashText } from '../../../cluster/sim/rng.ts';
 
 const RADIX = 36;
@@ -7,7 +8,7 @@ export class NameList {
   /** Identifies the list, because another release has other names at these positions. */
   private readonly prefix: string;
 
-  constructor(private readonly names: readonly string[]) {
+  constructor(readonly names: readonly string[]) {
     this.prefix = `${hashText(names.join()).toString(16)}:`;
   }
 
@@ -17,17 +18,30 @@ export class NameList {
     return this.prefix + positions.map((at) => at.toString(RADIX)).join();
   }
 
-  /** For each name, the number of texts that have it; undefined if none is of this list. */
-  count(texts: readonly (string | undefined)[]): Record<string, number> | undefined {
-    const own = texts.filter((text): text is string => text?.startsWith(this.prefix) === true);
-    if (own.length === 0) return undefined;
-    const counts = this.names.map(() => 0);
-    for (const text of own) {
-      for (const digits of text.slice(this.prefix.length).match(/\w+/g) ?? []) {
-        const at = Number.parseInt(digits, RADIX);
-        counts[at] = (counts[at] ?? 0) + 1;
-      }
-    }
-    return Object.fromEntries(this.names.map((name, at) => [name, counts[at] ?? 0]));
+  /** The names in a text; undefined if it is not of this list. */
+  decode(text: string | undefined): string[] | undefined {
+    if (text?.startsWith(this.prefix) !== true) return undefined;
+    const positions = text.slice(this.prefix.length).match(/\w+/g) ?? [];
+    return positions.flatMap((digits) => this.names[Number.parseInt(digits, RADIX)] ?? []);
+  }
+}
+
+/** Counts the names in the texts of a list. */
+export class NameListTotals {
+  private counts: NameCounts | undefined;
+
+  constructor(private readonly list: NameList) {}
+
+  add(text: string | undefined): void {
+    const names = this.list.decode(text);
+    if (names === undefined) return;
+    this.counts ??= new NameCounts();
+    for (const name of names) this.counts.add(name);
+  }
+
+  /** For each name, the number of texts that have it; undefined if none was of this list. */
+  toRecord(): Record<string, number> | undefined {
+    const { counts, list } = this;
+    return counts && Object.fromEntries(list.names.map((name) => [name, counts.of(name)]));
   }
 }

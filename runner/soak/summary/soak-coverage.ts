@@ -1,9 +1,10 @@
-import { addCounters } from '../../../checker/counters.ts';
+import { CounterSum } from '../../../checker/counters.ts';
 import type { Coverage } from '../../../reports/model/coverage.ts';
 import type { ResultCounters } from '../../../reports/model/result-counters.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
+import { splitList } from '../../settings/settings.ts';
 import { coverageOf } from '../../store/json-fields.ts';
-import type { SeedResult } from '../folder/results-log.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
 
 /** Totals of the seeds that recorded their coverage. */
 export interface SoakCoverage extends Pick<Coverage, 'downtime' | 'recovery'> {
@@ -33,36 +34,43 @@ export function coverageOfRun({
   return { counters, coverage, exercised: names(true), notExercised: names(false) };
 }
 
-/** Undefined if no seed recorded its coverage. */
-export function coverageOfSoak(results: readonly SeedResult[]): SoakCoverage | undefined {
-  const recorded = results.filter(({ counters }) => counters !== undefined);
-  if (recorded.length === 0) return undefined;
-  const passed = recorded.filter(({ outcome }) => outcome === 'valid');
-  const exercised = namesIn(recorded, 'exercised');
-  const ledgers = recorded.flatMap(({ coverage }) => coverage?.verificationBreaches ?? []);
-  const outgrewQuota = ledgers.filter(({ total }) => total > 0).length;
-  const { downtime: _, recovery: __, ...totals } = summed(passed);
-  // These include the seeds that failed, because they may have had the longest downtime.
-  const { downtime, recovery } = summed(recorded);
-  return {
-    seeds: recorded.length,
-    passedSeeds: passed.length,
-    totals,
-    notExercised: [...namesIn(recorded, 'notExercised')]
-      .filter((name) => !exercised.has(name))
-      .sort(),
-    ...(downtime && { downtime }),
-    ...(recovery && { recovery }),
-    ...(ledgers.length > 0 && { ledger: { seeds: ledgers.length, outgrewQuota } }),
-  };
-}
+/** Adds up the counters of seeds, and the checks that they have exercised. */
+export class CoverageTotals {
+  readonly exercised = new Set<string>();
+  private readonly notExercised = new Set<string>();
+  private readonly all = new CounterSum<ResultCounters>();
+  private readonly passed = new CounterSum<ResultCounters>();
+  private readonly ledger = { seeds: 0, outgrewQuota: 0 };
 
-function summed(results: readonly SeedResult[]): Coverage {
-  const counters = addCounters(results.map(({ counters: own = {} }) => own));
-  return coverageOf(counters as ResultCounters);
-}
+  add({ counters, coverage, outcome, exercised = '', notExercised = '' }: SeedResult): void {
+    if (counters === undefined) return;
+    this.all.add(counters);
+    if (outcome === 'valid') this.passed.add(counters);
+    for (const name of splitList(exercised)) this.exercised.add(name);
+    for (const name of splitList(notExercised)) this.notExercised.add(name);
+    const breaches = coverage?.verificationBreaches;
+    if (breaches === undefined) return;
+    this.ledger.seeds++;
+    if (breaches.total > 0) this.ledger.outgrewQuota++;
+  }
 
-function namesIn(results: readonly SeedResult[], field: 'exercised' | 'notExercised'): Set<string> {
-  const lists = new Set(results.map((result) => result[field] ?? ''));
-  return new Set([...lists].flatMap((list) => (list === '' ? [] : list.split(','))));
+  /** Empty if no seed recorded its counters. */
+  fields(): { readonly counters?: ResultCounters; readonly coverage?: SoakCoverage } {
+    const { all, passed, ledger } = this;
+    if (all.parts === 0) return {};
+    const counters = all.total;
+    const { downtime: _, recovery: __, ...totals } = coverageOf(passed.total);
+    // These include the seeds that failed, because they may have had the longest downtime.
+    const { downtime, recovery } = coverageOf(counters);
+    const coverage = {
+      seeds: all.parts,
+      passedSeeds: passed.parts,
+      totals,
+      notExercised: [...this.notExercised].filter((name) => !this.exercised.has(name)).sort(),
+      ...(downtime && { downtime }),
+      ...(recovery && { recovery }),
+      ...(ledger.seeds > 0 && { ledger: { ...ledger } }),
+    };
+    return { counters, coverage };
+  }
 }

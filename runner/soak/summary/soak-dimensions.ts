@@ -1,9 +1,10 @@
 import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
+import { NameCounts } from '../../../checker/counters.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { schemaDimensions } from '../../report/compose-dimensions.ts';
 import { splitList } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
-import type { SeedResult } from '../folder/results-log.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
 import type { SoakPlan } from '../folder/soak-folder.ts';
 import {
   avoidsCorruption,
@@ -26,12 +27,28 @@ export function dimensionsOfRun({ dimensions }: RunSummary): Pick<SeedResult, 'd
   };
 }
 
+/** Counts the seeds with each dimension. */
+export class DimensionTotals {
+  /** Seeds that recorded their dimensions. */
+  seeds = 0;
+  hasUpsertWithColumnChange = false;
+  readonly counts = new NameCounts();
+
+  add({ dimensions }: Pick<SeedResult, 'dimensions'>): void {
+    if (dimensions === undefined) return;
+    this.seeds++;
+    for (const name of splitList(dimensions)) this.counts.add(name);
+    this.hasUpsertWithColumnChange ||=
+      dimensions.includes('upsert') && dimensions.includes('-column');
+  }
+}
+
 /** The number of seeds with each dimension that the soak may draw; undefined if none had any. */
 export function dimensionsOfSoak(
   { swarm }: SoakPlan,
-  results: readonly Pick<SeedResult, 'dimensions'>[],
+  drawn: DimensionTotals,
 ): Record<string, number> | undefined {
-  if (!results.some(({ dimensions }) => dimensions !== undefined)) return undefined;
+  if (drawn.seeds === 0) return undefined;
   const { pins } = swarm;
   const possible = [
     ...(pins.txnStyles ?? possibleStyles(swarm, pins.profile)),
@@ -42,26 +59,21 @@ export function dimensionsOfSoak(
       possibleSwitches(swarm).flatMap((name) => [`${name}=on`, `${name}=off`])),
     ...(mayChangeSchema(swarm) ? schemaDimensions(targetOf(pins)) : []),
   ];
-  const counts: Record<string, number> = Object.fromEntries(possible.map((name) => [name, 0]));
-  for (const { dimensions = '' } of results)
-    for (const name of splitList(dimensions)) counts[name] = (counts[name] ?? 0) + 1;
-  return counts;
+  return { ...Object.fromEntries(possible.map((name) => [name, 0])), ...drawn.counts.toRecord() };
 }
 
 /** The combinations that a soak has avoided on purpose; undefined if there is none. */
 export function leftOutOfSoak(
   { swarm }: SoakPlan,
-  results: readonly Pick<SeedResult, 'dimensions' | 'exercised'>[],
+  drawn: DimensionTotals,
+  exercised: ReadonlySet<string>,
 ): string | undefined {
-  const drawn = results.flatMap(({ dimensions }) => dimensions ?? []);
   // A resumed soak may have had it in its first seeds.
-  const hasRun = drawn.some((names) => names.includes('upsert') && names.includes('-column'));
+  const hasRun = drawn.hasUpsertWithColumnChange;
   const isPossible =
-    drawn.length > 0 && (mayChangeSchema(swarm) || requestsSchemaChanges(swarm.pins, swarm));
-  const hadNoCache = drawn.some((names) => names.includes(NO_PREPARED_CACHE));
-  const hadConflicts = results.some(({ exercised }) =>
-    exercised?.includes('generated-sql.conflicts'),
-  );
+    drawn.seeds > 0 && (mayChangeSchema(swarm) || requestsSchemaChanges(swarm.pins, swarm));
+  const hadNoCache = drawn.counts.of(NO_PREPARED_CACHE) > 0;
+  const hadConflicts = exercised.has('generated-sql.conflicts');
   const leftOut = [
     ...(isPossible && avoidsCorruption(swarm) && !hasRun ? [UPSERT_LEFT_OUT] : []),
     ...(hadNoCache && avoidsStalePlans(swarm) ? [PLAN_CACHE_LEFT_OUT] : []),

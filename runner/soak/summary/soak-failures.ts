@@ -1,6 +1,7 @@
 /** The failures of a soak: its violations, grouped, ranked, and each with the seed to look at. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { sum } from 'simple-statistics';
 import { quoted } from '../../../base/format-command.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { causeKeyOf } from '../../../reports/failures/cause-key.ts';
@@ -17,11 +18,9 @@ import { portablePath } from '../../settings/project-path.ts';
 import { entryOf, identityInEntry, isListed } from '../../signatures/entry.ts';
 import { FILES } from '../../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../../store/shrunk-files.ts';
-import { bySeed, type SeedResult } from '../folder/results-log.ts';
+import { compareSeeds, type SeedResult } from '../folder/seed-result.ts';
+import { betterExampleFirst, type ExampleSeeds, SEEDS_LISTED } from './example-seeds.ts';
 import { adviceOf } from './expected-findings.ts';
-
-/** Seeds listed with each failure. */
-const SEEDS_LISTED = 20;
 
 const FAILS_EARLIER = 'another failure decides the verdict of each of its runs';
 
@@ -43,30 +42,34 @@ interface FailedSeed {
 
 /** The failures in their order, and the harms of all violations, also of expected ones. */
 export function failuresOfSoak(
-  results: readonly SeedResult[],
+  examples: ExampleSeeds,
   context: FailureContext,
 ): { readonly failures: FailureGroup[]; readonly harms: HarmSummary[] } {
-  const failed = results.filter(({ outcome }) => outcome !== 'valid');
+  const weightOf = examples.weights();
+  const failed = examples
+    .all()
+    .filter(({ outcome }) => outcome !== 'valid')
+    .sort((a, b) => compareSeeds(a.seed, b.seed));
+  const weights = failed.map(({ seed }) => weightOf(seed));
   const runs = new Map(failed.map((run) => [run.seed, run]));
   const isKnown = (failure: ViolationGroup): boolean => context.known?.since(failure) !== undefined;
-  const ranked = groupFailures(failed.map(seenIn), isKnown)
+  const ranked = groupFailures(failed.map(seenIn), isKnown, weights)
     .map((failure) => {
       const seeds = seedsOf(failure, runs);
       const all = seeds.flatMap(({ violations }) => violations);
-      return { group: groupOf(failure, seeds, context), all };
+      return { group: groupOf(failure, seeds, context, weightOf), all };
     })
     .sort((a, b) => worstFailureFirst(a.group, b.group));
-  const expected = violationsOfSeeds(results).filter(({ isExpected }) => isExpected);
+  const expected = violationsOfSeeds(examples).filter(({ isExpected }) => isExpected);
   return {
     failures: ranked.map(({ group }) => group),
-    harms: harmsOf([...ranked.map(({ all }) => all), expected]),
+    harms: harmsOf([...ranked.map(({ all }) => all), expected], weightOf),
   };
 }
 
-/** The violations of some seeds, each with its seed; those of the better examples first. */
-export function violationsOfSeeds(results: readonly SeedResult[]): Violation[] {
-  const harmed = results.filter(({ violations }) => violations !== undefined);
-  return harmed.sort(betterExampleFirst).flatMap(seenIn);
+/** The violations of the examples, each with its seed; those of the better examples first. */
+export function violationsOfSeeds(examples: ExampleSeeds): Violation[] {
+  return examples.all().flatMap(seenIn);
 }
 
 /** Each identity once with each of its harms, and with its first example. */
@@ -77,15 +80,6 @@ export function distinct(violations: readonly Violation[]): Violation[] {
 
 function seenIn({ violations = [], seed, runDir }: SeedResult): Violation[] {
   return violations.map((one) => ({ ...one, seed, runDir }));
-}
-
-/** The run to investigate was saved, and is short. */
-export function betterExampleFirst(a: SeedResult, b: SeedResult): number {
-  return (
-    Number(a.runDir === '') - Number(b.runDir === '') ||
-    a.simulatedSeconds - b.simulatedSeconds ||
-    bySeed(a, b)
-  );
 }
 
 /** The page of a run shows the failure that has decided its verdict, and `shrink` follows it. */
@@ -118,13 +112,14 @@ function groupOf(
   failure: ViolationGroup,
   failedSeeds: readonly FailedSeed[],
   { path, seededDefects, known, toleratesUnknown }: FailureContext,
+  weightOf: (seed: string | undefined) => number,
 ): FailureGroup {
   const key = causeKeyOf(failure[0]);
   const [example] = failedSeeds as [FailedSeed];
   const { outcome, verdict, command, runDir, headline, earlierSeeds } = example.run;
   const { signature, check, cause } = shownIn(example);
   const seen = failedSeeds.flatMap(({ violations }) => violations);
-  const harms = harmsOf([seen]);
+  const harms = harmsOf([seen], weightOf);
   const seeds = failedSeeds.map(({ run }) => run.seed);
   const also = new Set(failedSeeds.map((one) => shownIn(one).signature));
   also.delete(signature);
@@ -135,7 +130,7 @@ function groupOf(
     signature,
     outcome,
     verdict,
-    count: seeds.length,
+    count: sum(seeds.map(weightOf)),
     harms,
     violations: distinct([...seen.filter((one) => causeKeyOf(one) === key), ...seen]),
     ...(outcome === 'unknown' && toleratesUnknown && { isTolerated: true }),

@@ -1,19 +1,14 @@
-import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
 import { describeNight, KnownFailures } from '../../../reports/failures/novelty.ts';
-import { worstFailureFirst } from '../../../reports/failures/rank.ts';
 import type { FailureGroup, KnownSince } from '../../../reports/model/failure-group.ts';
 import { oneLine, shortened } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { NONE } from '../../settings/options.ts';
 import { entryOf } from '../../signatures/entry.ts';
-import { upgradedSoakSummary } from '../../store/upgrade/soak-results.ts';
-import { withRowViolations } from '../../store/upgrade/soak-rows.ts';
-import { SOAK_FILES, SoakFolder, type SoakRecord } from '../folder/soak-folder.ts';
+import { SoakFolder, type SoakRecord } from '../folder/soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
-import { targetOfSoak } from './soak-target.ts';
 
 /** A failure of an earlier soak. */
 export interface EarlierFailure
@@ -122,20 +117,9 @@ export function describeNotSeen({ lastSeen, check, cause }: EarlierFailure): str
   return `not seen since ${describeNight(lastSeen)}: ${shortened(oneLine(`${check}: ${cause}`))}`;
 }
 
-/** The summary of a soak; undefined if it has not ended, or if the file is damaged. */
-export function readSummary(folder: SoakFolder): SoakReport | undefined {
-  return ifPossible(() => {
-    const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
-    const { target = targetOfSoak(folder.record.plan) } = report;
-    if (!Array.isArray(report.failures)) return undefined;
-    const upgraded = withRowViolations(upgradedSoakSummary({ ...report, target }));
-    return { ...upgraded, failures: upgraded.failures.toSorted(worstFailureFirst) };
-  });
-}
-
 function summarised(path: string): (readonly [SoakFolder, SoakReport])[] {
   const folder = ifPossible(() => SoakFolder.open(path));
-  const report = folder && readSummary(folder);
+  const report = folder?.readSummary();
   return folder && report ? [[folder, report]] : [];
 }
 

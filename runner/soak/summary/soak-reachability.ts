@@ -5,8 +5,8 @@ import { hashText } from '../../../cluster/sim/rng.ts';
 import type { Reached } from '../../../cluster/surface.ts';
 import { FAULT_PAIRS } from '../../../nemesis/sequences.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
-import type { SeedResult } from '../folder/results-log.ts';
-import { NameList } from './name-list.ts';
+import type { SeedResult } from '../folder/seed-result.ts';
+import { NameList, NameListTotals } from './name-list.ts';
 
 /** The rare paths and fault points that a soak has reached, and those that it has not. */
 export interface Reachability {
@@ -63,31 +63,45 @@ export function combinedInRun({
   };
 }
 
-/** Undefined if no seed recorded it for the paths and points of this release. */
-export function reachabilityOfSoak(results: readonly SeedResult[]): Reachability | undefined {
-  const totals = NAMES.map(() => 0);
-  let seeds = 0;
-  for (const { reached } of results) {
-    if (reached?.startsWith(PREFIX) !== true) continue;
-    seeds++;
+/** Counts the seeds that reached each rare path, fault point, second fault and edge case. */
+export class ReachabilityTotals {
+  private seeds = 0;
+  private readonly totals = NAMES.map(() => 0);
+  private readonly pairs = new NameListTotals(PAIRS);
+  private readonly combinations = new NameListTotals(SQL);
+
+  add({
+    reached,
+    pairs,
+    combinations,
+  }: Pick<SeedResult, 'reached' | 'pairs' | 'combinations'>): void {
+    this.pairs.add(pairs);
+    this.combinations.add(combinations);
+    if (reached?.startsWith(PREFIX) !== true) return;
+    this.seeds++;
     for (let at = 0; at < NAMES.length; at++) {
       const digit = Number.parseInt(reached.charAt(PREFIX.length + (at >> 2)), 16);
-      totals[at] = (totals[at] ?? 0) + ((digit >> (at & 3)) & 1);
+      this.totals[at] = (this.totals[at] ?? 0) + ((digit >> (at & 3)) & 1);
     }
   }
-  if (seeds === 0) return undefined;
-  const seedsOf = (name: string): number => totals[NAMES.indexOf(name)] ?? 0;
-  const byName = (names: readonly string[]) =>
-    Object.fromEntries(names.map((name) => [name, seedsOf(name)]));
-  const faultPairs = PAIRS.count(results.map(({ pairs }) => pairs));
-  const sqlCombinations = SQL.count(results.map(({ combinations }) => combinations));
-  return {
-    seeds,
-    neverReached: RARE_PATH_NAMES.filter((name) => seedsOf(name) === 0),
-    neverFired: FAULT_POINT_NAMES.filter((name) => seedsOf(name) === 0),
-    rarePaths: byName(RARE_PATH_NAMES),
-    faultPoints: byName(FAULT_POINT_NAMES),
-    ...(faultPairs && { faultPairs }),
-    ...(sqlCombinations && { sqlCombinations }),
-  };
+
+  /** Undefined if no seed recorded it for the paths and points of this release. */
+  reachability(): Reachability | undefined {
+    const { seeds, totals } = this;
+    if (seeds === 0) return undefined;
+    const seedsOf = (name: string): number => totals[NAMES.indexOf(name)] ?? 0;
+    const byName = (names: readonly string[]) =>
+      Object.fromEntries(names.map((name) => [name, seedsOf(name)]));
+    const faultPairs = this.pairs.toRecord();
+    const sqlCombinations = this.combinations.toRecord();
+    return {
+      seeds,
+      neverReached: RARE_PATH_NAMES.filter((name) => seedsOf(name) === 0),
+      neverFired: FAULT_POINT_NAMES.filter((name) => seedsOf(name) === 0),
+      rarePaths: byName(RARE_PATH_NAMES),
+      faultPoints: byName(FAULT_POINT_NAMES),
+      ...(faultPairs && { faultPairs }),
+      ...(sqlCombinations && { sqlCombinations }),
+    };
+  }
 }

@@ -1,41 +1,33 @@
 import { join, resolve } from 'node:path';
-import { median, sum } from 'simple-statistics';
+import { median } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
 import { formatCommand, quoted } from '../../../base/format-command.ts';
 import type { VerdictKind } from '../../../checker/checker.ts';
-import { addCounters, countNames } from '../../../checker/counters.ts';
 import type { BaseComparison } from '../../../reports/model/base-comparison.ts';
 import type { FailureGroup, HarmSummary } from '../../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { type RowViolations, violationsByRow } from '../../../reports/summary/result-rows.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
-import { hasMetKnownPanic } from '../../../reports/wording/panics.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { answerFor } from '../../report/compose-base.ts';
 import { labelOf } from '../../settings/case-name.ts';
 import { EXIT } from '../../store/exit-code.ts';
-import type { SoakEnd, SoakEnding } from '../execution/soak.ts';
-import type { Reach, SeedResult } from '../folder/results-log.ts';
-import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
-import { exitCodeOfOutcome, verdictOfOutcome, worseOutcome } from '../folder/soak-outcome.ts';
-import { expectedOfSoak } from './expected-findings.ts';
-import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
+import { compareSeeds, type Reach } from '../folder/seed-result.ts';
+import { SOAK_FILES, type SoakFolder, type SoakPlan } from '../folder/soak-folder.ts';
+import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
+import type { SoakCoverage } from './soak-coverage.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
-import {
-  betterExampleFirst,
-  distinct,
-  failuresOfSoak,
-  movedTo,
-  violationsOfSeeds,
-} from './soak-failures.ts';
+import type { SoakEnd, SoakEnding } from './soak-end.ts';
+import { distinct, failuresOfSoak, movedTo, violationsOfSeeds } from './soak-failures.ts';
 import {
   type EarlierFailure,
   notSeenIn,
   type SoakHistory,
   seededDefectsOf,
 } from './soak-history.ts';
-import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
+import type { Reachability } from './soak-reachability.ts';
+import type { SoakSummary } from './soak-summary.ts';
 import { targetOfSoak } from './soak-target.ts';
 import { type Tolerance, toleranceOf } from './tolerance.ts';
 
@@ -57,7 +49,7 @@ export interface SoakReport {
   readonly target: string;
   /** Start of the soak, in ISO 8601. */
   readonly startedAt: string;
-  /** All seeds ran, `--until-failure`, `--for`, an interrupt, or a folder write error. */
+  /** All seeds ran, `--until-failure`, `--for`, an interrupt, a write error, or damaged files. */
   readonly ending: SoakEnding;
   /** The seed range, the numbers of requested and finished seeds, and their outcomes. */
   readonly seeds: {
@@ -67,6 +59,8 @@ export interface SoakReport {
     readonly done: number;
     /** Finished seeds that `--for`, `--until-failure` or an interrupt cut short; absent if none. */
     readonly endedEarly?: number;
+    /** Finished seeds that the last session found when it resumed the soak; absent if none. */
+    readonly earlier?: number;
     readonly outcomes: Readonly<Record<SoakOutcome, number>>;
   };
   /** Total virtual time of all seeds. */
@@ -123,6 +117,8 @@ export interface SoakReport {
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
   readonly folder: string;
+  /** The size of the results log that this summarises, by which a damaged log is noticed. */
+  readonly logBytes?: number;
   /** Path of its page; absent if that could not be written. */
   readonly page?: string;
   /** Path of the JUnit file. */
@@ -155,8 +151,7 @@ export interface FailureBound {
 export interface SoakReportInput {
   readonly folder: Pick<SoakFolder, 'path' | 'record'>;
   readonly end: SoakEnd;
-  /** The seeds requested in this session; `range` is their command-line form. */
-  readonly seeds: readonly string[];
+  /** The seeds of this session, as on the command line. */
   readonly range: string;
   readonly index: string;
   /** Percentage of inconclusive seeds that is tolerated. */
@@ -167,87 +162,87 @@ export interface SoakReportInput {
   readonly history?: SoakHistory | undefined;
 }
 
-/** Summarises the results log. */
+/** Turns the totals of the seeds into a verdict and a report. */
 export function composeSoakReport(input: SoakReportInput): SoakReport {
   const { folder, end, maxUnknown, history } = input;
-  const { results, ending } = end;
+  const { summary, ending, earlierSeeds = 0, logBytes } = end;
+  const { seeds: done, endedEarly, compared, outcomes, examples } = summary;
   const { plan, startedAt } = folder.record;
-  const outcomes = countOutcomes(results);
-  const tolerance = maxUnknown === undefined ? undefined : toleranceOf(results, maxUnknown);
-  const coverage = coverageOfSoak(results);
-  const reachability = reachabilityOfSoak(results);
-  const dimensions = dimensionsOfSoak(plan, results);
-  const leftOut = leftOutOfSoak(plan, results);
-  const endedEarly = results.filter((result) => result.endedEarly).length;
-  const compared = results.filter((result) => result.compared).length;
+  const unknown = summary.unknownSeeds.toSorted(compareSeeds);
+  const tolerance = maxUnknown === undefined ? undefined : toleranceOf(unknown, done, maxUnknown);
   const seededDefects = seededDefectsOf(folder.record);
-  const { failures, harms } = failuresOfSoak(results, {
+  const { failures, harms } = failuresOfSoak(examples, {
     path: folder.path,
     seededDefects,
     known: history?.known,
     toleratesUnknown: tolerance?.exceeded === false,
   });
-  const violations = violationsOfSeeds(results);
+  const violations = violationsOfSeeds(examples);
   const expectedViolations = distinct(violations.filter(({ isExpected }) => isExpected));
-  const bound = boundOf(results);
+  const bound = boundOf(summary);
   // Without a result, a soak says nothing about whether a failure is gone.
   const notSeen = history && bound.judged > 0 ? notSeenIn(distinct(violations), history) : [];
-  const counters = results.map((result) => result.counters).filter((own) => own !== undefined);
-  const speeds = results.flatMap(speedOf);
   return {
     schema: 'wavetank.soak/1',
     ...verdictOfSoak(end, tolerance),
     cause: causeOfSoak(end, failures.length, tolerance),
     case: labelOf(plan.case),
-    target: targetOfSoak(plan, results),
+    target: targetOfSoak(plan, summary.targets),
     ...(seededDefects.length > 0 && { seededDefects }),
     startedAt,
     ending,
     seeds: {
       range: input.range,
-      asked: askedSeeds(input),
-      done: results.length,
+      asked: done + end.seedsWithoutResult,
+      done,
       ...(endedEarly > 0 && { endedEarly }),
-      outcomes,
+      ...(earlierSeeds > 0 && { earlier: earlierSeeds }),
+      outcomes: { ...outcomes },
     },
-    simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
+    simulatedSeconds: summary.simulatedSeconds,
     wallSeconds: end.wallSeconds,
-    speedMedian: speeds.length === 0 ? 0 : median(speeds),
+    speedMedian: summary.speeds.length === 0 ? 0 : median(summary.speeds),
     harms,
     failures,
-    ...baseOfSoak(results, violations),
-    ...expectedOfSoak(results),
+    ...(summary.base && { base: answerFor(summary.base, violations) }),
+    ...summary.expected.fields(),
     ...(expectedViolations.length > 0 && { expectedViolations }),
     ...(history && { earlierSoaks: history.soaks }),
     ...(notSeen.length > 0 && { notSeen }),
     ...(tolerance === undefined ? {} : { tolerance }),
     determinism: { asked: plan.checkDeterminism, compared, mismatches: outcomes.mismatch },
     bound,
-    searched: searchedIn(results),
-    ...(leftOut && { leftOut }),
-    ...(counters.length > 0 && { counters: addCounters(counters) as ResultCounters }),
-    rowViolations: violationsByRow(results.toSorted(betterExampleFirst)),
-    ...(results.some(hasMetKnownPanic) && { metKnownPanic: true }),
-    ...(coverage === undefined ? {} : { coverage }),
-    ...(reachability === undefined ? {} : { reachability }),
-    ...(dimensions && { dimensions }),
-    nemeses: countNemeses(results),
+    ...testedIn(summary, plan),
     folder: folder.path,
+    ...(logBytes !== undefined && { logBytes }),
     junit: join(folder.path, SOAK_FILES.junit),
     index: input.index,
     resume: ending === 'complete' ? '' : resumeCommand(input),
   };
 }
 
-function baseOfSoak(
-  results: readonly SeedResult[],
-  violations: readonly Violation[],
-): Pick<SoakReport, 'base'> {
-  const all = results.flatMap(({ base }) => base ?? []);
-  // If the comparison of one seed is incomplete, so is that of the soak.
-  const shown = all.find(({ incomplete }) => incomplete !== undefined) ?? all.at(-1);
-  const statements = sum(all.map((one) => one.statements ?? 0));
-  return shown ? { base: answerFor({ ...shown, statements }, violations) } : {};
+/** The fields that say what the seeds have tested. */
+function testedIn(summary: SoakSummary, plan: SoakPlan) {
+  const { operations = 0, faults = 0, events = {} } = summary.reach.total;
+  const leftOut = leftOutOfSoak(plan, summary.dimensions, summary.coverage.exercised);
+  const reachability = summary.reachability.reachability();
+  const dimensions = dimensionsOfSoak(plan, summary.dimensions);
+  const { nemeses } = summary;
+  return {
+    searched: { cases: summary.cases.toRecord(), operations, faults, events },
+    ...(leftOut && { leftOut }),
+    ...summary.coverage.fields(),
+    rowViolations: violationsByRow(summary.examples.all()),
+    ...(summary.hasMetKnownPanic && { metKnownPanic: true as const }),
+    ...(reachability && { reachability }),
+    ...(dimensions && { dimensions }),
+    nemeses: Object.fromEntries(
+      nemeses
+        .names()
+        .sort()
+        .map((name) => [name, nemeses.of(name)]),
+    ),
+  };
 }
 
 /** Resumes the soak from any working directory. */
@@ -272,16 +267,16 @@ export function inFolder(report: SoakReport, folder: string): SoakReport {
 
 /** The worst outcome decides; a soak that did not finish is at best unknown. */
 function verdictOfSoak(
-  { results, ending }: SoakEnd,
+  { summary, ending }: SoakEnd,
   tolerance: Tolerance | undefined,
 ): Pick<SoakReport, 'verdict' | 'exitCode'> {
-  const worst = results.reduce<SoakOutcome>((w, { outcome }) => worseOutcome(w, outcome), 'valid');
+  const worst = OUTCOMES.findLast((outcome) => summary.outcomes[outcome] > 0) ?? 'valid';
   const isTolerated = worst === 'unknown' && tolerance?.exceeded === false;
   if (worst !== 'valid' && !isTolerated) {
     return { verdict: verdictOfOutcome(worst), exitCode: exitCodeOfOutcome(worst) };
   }
   if (ending === 'failed') return { verdict: 'unknown', exitCode: EXIT.crashed };
-  if (ending === 'stopped' || results.length === 0) {
+  if (ending === 'stopped' || ending === 'damaged' || summary.seeds === 0) {
     return { verdict: 'unknown', exitCode: EXIT.unknown };
   }
   return { verdict: 'valid', exitCode: EXIT.valid };
@@ -289,11 +284,11 @@ function verdictOfSoak(
 
 /** `323 valid, 0 invalid, 3 unknown (2 distinct causes)`. */
 function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefined): string {
-  const { results } = end;
-  if (results.length === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
-  const { valid, unknown } = countOutcomes(results);
-  const failed = results.filter(({ verdict }) => verdict === 'invalid').length;
-  const errors = results.length - valid - unknown - failed;
+  const { seeds, outcomes, verdicts, withNewerGenerator: newer } = end.summary;
+  if (seeds === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
+  const { valid, unknown } = outcomes;
+  const failed = verdicts.invalid;
+  const errors = seeds - valid - unknown - failed;
   const counts = [
     `${count(valid)} valid, ${count(failed)} invalid, ${count(unknown)} unknown`,
     errors > 0 && `, ${counted(errors, 'harness error')}`,
@@ -303,54 +298,23 @@ function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefi
     tolerance !== undefined &&
     unknown > 0 &&
     `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% unknown`;
-  const newer = results.filter(({ newerGenerator }) => newerGenerator).length;
+  const { earlierSeeds = 0 } = end;
+  const resumed = earlierSeeds > 0 && `resumed after ${counted(earlierSeeds, 'seed')}`;
   const mixed =
     newer > 0 &&
     `an earlier release began this soak, and ${counted(newer, 'seed')} used today's generator`;
-  return joined([joined(counts, ''), limit, whyIncomplete(end), mixed], '; ');
+  return joined([joined(counts, ''), limit, whyIncomplete(end), resumed, mixed], '; ');
 }
 
 function whyIncomplete({ ending, error, missing = [] }: SoakEnd): string {
   if (missing.length > 0) return `missing shards: ${missing.join(', ')}`;
+  if (ending === 'damaged') return `its files are damaged: ${error}`;
   if (ending === 'failed') return `the soak was aborted: ${error}`;
   return ending === 'stopped' ? 'the soak was interrupted' : '';
 }
 
-/** Counts the seeds of this session, and those of earlier sessions that are not among them. */
-function askedSeeds({ end, seeds }: SoakReportInput): number {
-  const all = new Set(seeds);
-  for (const { seed } of end.results) all.add(seed);
-  return all.size;
-}
-
-function countOutcomes(results: readonly SeedResult[]): Record<SoakOutcome, number> {
-  const counts = countNames(results.map(({ outcome }) => outcome));
-  const all = OUTCOMES.map((name) => [name, counts[name] ?? 0]);
-  return Object.fromEntries(all) as Record<SoakOutcome, number>;
-}
-
-function countNemeses(results: readonly SeedResult[]): Readonly<Record<string, number>> {
-  const names = results.flatMap(({ nemeses }) => (nemeses.length === 0 ? 'none' : nemeses));
-  return countNames(names.sort());
-}
-
-function searchedIn(results: readonly SeedResult[]): Searched {
-  const reached = results.flatMap(({ reach }) => reach ?? []);
-  const {
-    operations = 0,
-    faults = 0,
-    events = {},
-  } = addCounters(reached.map(({ case: _, ...counts }) => counts));
-  return { cases: countNames(reached.map((one) => one.case)), operations, faults, events };
-}
-
-function boundOf(results: readonly SeedResult[]): FailureBound {
-  const failures = results.filter(({ verdict }) => verdict === 'invalid').length;
-  const judged = failures + results.filter(({ verdict }) => verdict === 'valid').length;
+function boundOf({ verdicts: { valid, invalid: failures } }: SoakSummary): FailureBound {
+  const judged = failures + valid;
   if (failures > 0 || judged === 0) return { judged, failures };
   return { judged, failures, rateBelow: Math.min(1, 3 / judged) };
-}
-
-function speedOf({ simulatedSeconds, wallSeconds }: SeedResult): number[] {
-  return wallSeconds > 0 ? [simulatedSeconds / wallSeconds] : [];
 }

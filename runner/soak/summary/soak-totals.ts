@@ -56,6 +56,7 @@ const ENDINGS = {
   time: ', until the time limit',
   failure: ', until the first failure',
   stopped: ', interrupted',
+  damaged: ', with damaged files',
   failed: ', aborted',
 };
 

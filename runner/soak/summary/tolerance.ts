@@ -1,5 +1,4 @@
 import type { Scalar } from '../../settings/scalar.ts';
-import type { SeedResult } from '../folder/results-log.ts';
 
 /** Below 100%, so that a soak in which no seed passed can never be valid. */
 export const MAX_UNKNOWN: Scalar<number> = {
@@ -18,9 +17,13 @@ export interface Tolerance {
   readonly exceeded: boolean;
 }
 
-export function toleranceOf(results: readonly SeedResult[], percent: number): Tolerance {
-  const seeds = results.filter(({ outcome }) => outcome === 'unknown').map(({ seed }) => seed);
+/** @param seeds the inconclusive ones among the `finished` seeds */
+export function toleranceOf(
+  seeds: readonly string[],
+  finished: number,
+  percent: number,
+): Tolerance {
   // In parts per million, because 0.57 * 10_000 / 100 is below 57 in floating point.
-  const allowed = Math.floor((Math.round(percent * 10_000) * results.length) / 1_000_000);
+  const allowed = Math.floor((Math.round(percent * 10_000) * finished) / 1_000_000);
   return { percent, allowed, seeds, exceeded: seeds.length > allowed };
 }

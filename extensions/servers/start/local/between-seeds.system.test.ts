@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import type { RunReport } from '../../../../reports/model/run-report.ts';
-import { readResultsLog } from '../../../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES } from '../../../../runner/soak/folder/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../../../runner/store/run-folder.ts';
 import { PROGRAM } from '../../../../testing/commands/program.ts';
+import { readResultsLog } from '../../../../testing/samples/sample-soak.ts';
 import { LocalMachine } from '../../testing/local-machine.ts';
 import { entryLine, SAMPLE_ALARMS } from '../../testing/sample-logs.ts';
 

@@ -3,13 +3,13 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { RunSummary } from '../../../../reports/model/run-summary.ts';
-import { readResultsLog } from '../../../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES } from '../../../../runner/soak/folder/soak-folder.ts';
 import { RunFolder } from '../../../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../../../runner/store/run-status.ts';
 import { wavetankIn } from '../../../../testing/commands/command-line.ts';
 import { PROGRAM } from '../../../../testing/commands/program.ts';
 import { systemProgram } from '../../../../testing/programs/system-package.ts';
+import { readResultsLog } from '../../../../testing/samples/sample-soak.ts';
 import { readClusterFile, serversIn } from '../../process/cluster-file.ts';
 import { LocalMachine } from '../../testing/local-machine.ts';
 

@@ -1,0 +1,102 @@
+/** Whether an existing soak may be continued, so that its verdict is about one thing. */
+
+import { formatCommand } from '../../base/format-command.ts';
+import { UsageError } from '../../base/usage-error.ts';
+import { loadExtension } from '../../extensions.ts';
+import { targetOf } from '../../runner/settings/target.ts';
+import {
+  type Digests,
+  digestsOfPrograms,
+  digestsOfSources,
+  firstChanged,
+} from '../../runner/soak/folder/digests.ts';
+import { differenceOf, filesOf } from '../../runner/soak/folder/plan-files.ts';
+import type { SoakFolder, SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import { formatShard, type Shard } from '../../runner/soak/folder/soak-seeds.ts';
+import { readSoakState } from '../../runner/soak/state/soak-state.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { versions } from '../../runner/store/version.ts';
+
+const NEW_SOAK = 'start a soak in a new folder';
+
+/** @param plan with absolute paths */
+export async function digestsOfPlan(plan: SoakPlan): Promise<Digests> {
+  const { pins } = plan.swarm;
+  const servers = targetOf(pins).isSimulated ? undefined : await loadExtension('serverSoaks');
+  const programs = servers?.programsOf(pins) ?? {};
+  return { ...digestsOfSources(filesOf(plan)), ...(await digestsOfPrograms(programs)) };
+}
+
+/** `--folder` continues only a soak that was interrupted, killed or damaged. */
+export function assertUnfinished(folder: SoakFolder): void {
+  const report = finishedReport(folder);
+  if (report === undefined) return;
+  const more =
+    report.ending === 'complete' ? '' : `, or run more seeds with ${resumeCommand(folder)}`;
+  throw new UsageError(
+    `--folder: ${folder.path} holds a finished soak, which is ${report.verdict}: name a new folder${more}`,
+  );
+}
+
+/** Without this, `--resume` would repeat an old verdict without testing anything. */
+export function assertSeedsLeft(folder: SoakFolder, seeds: readonly string[]): void {
+  const report = finishedReport(folder);
+  if (report?.ending !== 'complete') return;
+  const log = readSoakState(folder).log();
+  if (seeds.some((seed) => !log.isFinal(seed))) return;
+  throw new UsageError(
+    `--resume: the soak in ${folder.path} has run all its seeds, and is ${report.verdict}: ` +
+      `add seeds with --seeds, or open it with ${formatCommand('report', [folder.path])}`,
+  );
+}
+
+/** Undefined if it has not run to its end. */
+function finishedReport(folder: SoakFolder): SoakReport | undefined {
+  // A soak without a summary has not ended, and its log may be large.
+  const report = folder.readSummary() && readSoakState(folder).report;
+  return report?.ending === 'stopped' || report?.ending === 'failed' ? undefined : report;
+}
+
+/** Flags mean the same only to the same release. The number of cores may differ. */
+export function assertSamePlan(folder: SoakFolder, plan: SoakPlan): void {
+  const { plan: stored, versions: then } = folder.record;
+  const { cores } = stored.swarm;
+  const { wavetank } = versions();
+  const difference =
+    then.wavetank === wavetank
+      ? differenceOf(stored, { ...plan, swarm: { ...plan.swarm, ...(cores && { cores }) } })
+      : `release is ${then.wavetank}, not ${wavetank}`;
+  if (difference !== undefined) throw otherSoak(folder, difference);
+}
+
+/** The results of other seeds would count for this command's verdict. */
+export function assertSameSeeds(folder: SoakFolder, seeds: string, shard: Shard | undefined): void {
+  const describe = (range: string, part: Shard | undefined): string =>
+    part === undefined ? range : `${range}, shard ${formatShard(part)}`;
+  const [then, now] = [describe(folder.record.seeds, folder.record.shard), describe(seeds, shard)];
+  if (then !== now) throw otherSoak(folder, `seeds are ${then}, not ${now}`);
+}
+
+function otherSoak(folder: SoakFolder, difference: string): UsageError {
+  return new UsageError(
+    `--folder: ${folder.path} holds a soak whose ${difference}: ` +
+      `resume it with ${resumeCommand(folder)}, or name a new folder`,
+  );
+}
+
+/** The results of two builds must not add up to one verdict. */
+export async function assertSameSubject({ path, record, plan }: SoakFolder): Promise<void> {
+  const [then, now] = [record.versions.commit, versions().commit];
+  if (then !== undefined && now !== undefined && then !== now)
+    throw new UsageError(`the soak in ${path} tests commit ${then}, not ${now}: ${NEW_SOAK}`);
+  const changed = record.digests && firstChanged(record.digests, await digestsOfPlan(plan));
+  if (changed !== undefined) {
+    throw new UsageError(
+      `${changed} has changed since the soak in ${path} began: restore it, or ${NEW_SOAK}`,
+    );
+  }
+}
+
+function resumeCommand({ path }: SoakFolder): string {
+  return formatCommand('soak', [], { resume: path });
+}

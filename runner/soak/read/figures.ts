@@ -1,0 +1,30 @@
+/** The reader of `summary.figures.json`. */
+import { ifPossible } from '../../../base/if-possible.ts';
+import type { Figure } from '../../../checker/figures.ts';
+import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
+import { FileFormat } from '../../store/file-format.ts';
+import { figuresToFormat2 } from '../../store/upgrade/soak-figures.ts';
+
+interface FiguresFile {
+  readonly schema: 'wavetank.figures/1';
+  readonly figures: readonly Omit<Figure, 'samples'>[];
+  /** Each list of samples begins with the position of its figure. */
+  readonly seeds: readonly (readonly [seed: string, caseName: string, ...samples: number[][]])[];
+}
+
+export const FIGURES_FORMAT = new FileFormat<FiguresFile>({ 2: figuresToFormat2 });
+
+/** Undefined if the file is missing or damaged. */
+export function readSoakFigures(path: string): SampledRun[] | undefined {
+  return ifPossible(() => {
+    const file = FIGURES_FORMAT.read(path);
+    const figureOf = ([position = -1, ...samples]: readonly number[]): Figure[] => {
+      const definition = file.figures[position];
+      const isIntact = samples.length > 0 && samples.every(Number.isFinite);
+      return definition && isIntact ? [{ ...definition, samples }] : [];
+    };
+    return file.seeds.map(([seed, name, ...lists]) => {
+      return { seed, case: name, figures: lists.flatMap(figureOf) };
+    });
+  });
+}
