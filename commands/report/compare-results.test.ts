@@ -52,7 +52,7 @@ test('two soaks give a short table and a page, and a regression fails nothing', 
     downtime when PD was paused             8.2 s      7.9 s  no clear difference
     memory of the verification per row  395 bytes  406 bytes  no clear difference
     latency without a fault                7.1 ms     6.9 ms  no clear difference
-    peak memory of the verification     458.0 KiB  469.2 KiB  no clear difference
+    peak memory of the verification     458.1 KiB  469.2 KiB  no clear difference
     peak memory of TiDB                   1.2 MiB    1.2 MiB  no clear difference
     report: store/compare/ledger-1_ledger-2_cf0a0e.html"
   `);

@@ -178,7 +178,8 @@ describe('report --prune', () => {
     saveRun(soakOn(1, VALID), '9', {});
     soakOn(10, VALID);
     soakOn(20, VALID);
-    writeFileSync(join(soakOn(20, VALID, 'all'), 'ledger.ndjson'), '');
+    soakOn(20, VALID, 'all');
+    for (const name of ['ledger.ndjson', 'junit.xml']) rmSync(join(store, 'soak/ledger-20', name));
     expect(await prune()).toMatchObject({ exitCode: 0, stdout: '' });
     expect(readdirSync(join(store, 'soak'))).toEqual(['all-20', 'ledger-10']);
   });

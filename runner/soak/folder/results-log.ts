@@ -77,9 +77,10 @@ export class ResultsLog implements Iterable<SeedResult> {
     this.write(result);
   }
 
-  /** Writes the results that are only in memory, and closes the file. */
+  /** Writes the results that are only in memory, and closes the file, which then exists. */
   flush(): void {
     try {
+      this.file ??= this.openFile();
       for (const entry of this.entries.values()) if (typeof entry !== 'number') this.write(entry);
     } finally {
       this.closeFile();

@@ -167,6 +167,11 @@ export class SoakFolder {
     return readSoakSummary(this.file(SOAK_FILES.summary), this.record.plan);
   }
 
+  /** Whether it has only what CI restores of an earlier night: the record and the summaries. */
+  isHistory(): boolean {
+    return ![SOAK_FILES.results, SOAK_FILES.junit].some((name) => existsSync(this.file(name)));
+  }
+
   /** Deletes what states the verdict of an earlier session, which a new one may change. */
   removeSummaries(): void {
     const { summary, figures, junit, text } = SOAK_FILES;

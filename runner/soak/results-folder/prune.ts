@@ -23,7 +23,7 @@ export function pruneSoaks(out: string, ageMs: number): string[] {
 function isOfEarlierAttempt(soak: SoakFolder): boolean {
   const { ciRun } = versions();
   const isOfThisRun = ciRun !== undefined && soak.record.versions?.ciRun === ciRun;
-  return isOfThisRun && !existsSync(soak.file(SOAK_FILES.results));
+  return isOfThisRun && soak.isHistory();
 }
 
 function remove(soak: SoakFolder): void {

@@ -9,7 +9,7 @@ import { versions } from '../../store/version.ts';
 import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import { SHORT_RUNS } from '../swarm-run-time.ts';
 import { readStore } from './read-store.ts';
-import { addToIndex, INDEX } from './write-index.ts';
+import { addToIndex } from './write-index.ts';
 
 const SWARM = { pins: {}, nemeses: [], runTime: SHORT_RUNS };
 const PLAN = { case: 'ledger', swarm: SWARM, checkDeterminism: false };

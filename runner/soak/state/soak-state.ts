@@ -59,9 +59,7 @@ export function readSoakState(folder: SoakFolder, { needsLog = false } = {}): So
 /** Spares the index from reading the log of every soak. */
 function isEvidentlyCurrent(folder: SoakFolder, { logBytes }: SoakReport): boolean {
   const size = statSync(folder.file(SOAK_FILES.results), { throwIfNoEntry: false })?.size;
-  // Of an earlier night, CI restores only the record and the summaries.
-  const isHistory = size === undefined && !existsSync(folder.file(SOAK_FILES.junit));
-  return isHistory || (size ?? 0) === logBytes;
+  return folder.isHistory() || (size ?? 0) === logBytes;
 }
 
 function mismatchOf({ seeds, verdict }: SoakReport, log: ResultsLog): string | undefined {
