@@ -1,8 +1,8 @@
-import { sampleResult } from '../../../testing/samples/sample-soak.ts';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { sampleResult } from '../../../testing/samples/sample-soak.ts';
 import { findRun } from './find-run.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'wavetank-find-run-'));
@@ -80,7 +80,10 @@ test('a name without a run is refused with what to do', () => {
 
 test('a seed without a saved run is refused, with its command if a soak has run it', () => {
   const command = 'npx wavetank run bank --seed=12 --accounts=3';
-  writeFileSync(join(healthy, 'ledger.ndjson'), `${JSON.stringify(sampleResult('12', { command }))}\n`);
+  writeFileSync(
+    join(healthy, 'ledger.ndjson'),
+    `${JSON.stringify(sampleResult('12', { command }))}\n`,
+  );
   expect(() => findRun(out, '12')).toThrow(`as the soak night-6 did: ${command}`);
   expect(() => findRun(out, '13')).toThrow(/no saved run of seed 13 .*wavetank list runs/);
 });

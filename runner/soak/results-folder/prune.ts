@@ -1,4 +1,4 @@
-import { existsSync, rmdirSync, rmSync, unlinkSync } from 'node:fs';
+import { rmdirSync, rmSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { StoreError } from '../../store/store-error.ts';

@@ -6,7 +6,7 @@ import { sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import { RunFolder, type RunRecord } from '../../store/run-folder.ts';
 import { versions } from '../../store/version.ts';
-import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
+import { INDEX, SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import { SHORT_RUNS } from '../swarm-run-time.ts';
 import { readStore } from './read-store.ts';
 import { addToIndex } from './write-index.ts';
