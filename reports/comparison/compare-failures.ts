@@ -15,18 +15,30 @@ export interface FailuresOfResult {
   readonly expected: readonly Violation[];
 }
 
-/** A failure has appeared if a soak would call it new, and has disappeared with its cause. */
-export function compareFailures(a: FailuresOfResult, b: FailuresOfResult): ComparedFailure[] {
+/**
+ * A failure has appeared if a soak would call it new, and has disappeared with its cause.
+ *
+ * @param whyNotShown why B could not have shown these violations of A, if it could not
+ */
+export function compareFailures(
+  a: FailuresOfResult,
+  b: FailuresOfResult,
+  whyNotShown: (violations: readonly Violation[]) => string | undefined = () => undefined,
+): ComparedFailure[] {
   const [inA, inB, failingInB] = [seenIn(a), seenIn(b), seenIn({ ...b, expected: [] })];
   // Another defect can have the signature of a known one, so accepting that has not shown it.
   const unknownInA = seenIn({ ...a, expected: a.expected.filter((one) => !one.isKnownDefect) });
   const wasSeen = ({ violations }: Failure): boolean =>
     (violations[0]?.isKnownDefect ? inA : unknownInA).mayInclude(violations);
+  const onlyInA = (one: Failure): ComparedFailure => {
+    const reason = whyNotShown(one.violations);
+    return reason ? { ...compared(one, 'undecided'), reason } : compared(one, 'disappeared');
+  };
   const all = [
     ...b.failures.map((one) => compared(one, wasSeen(one) ? 'remains' : 'appeared')),
     ...a.failures
       .filter((one) => !hasCause(failingInB, one))
-      .map((one) => compared(one, hasCause(inB, one) ? 'remains' : 'disappeared')),
+      .map((one) => (hasCause(inB, one) ? compared(one, 'remains') : onlyInA(one))),
   ];
   return all.sort((x, y) => worstFailureFirst(rankedAs(x), rankedAs(y)));
 }

@@ -19,6 +19,7 @@ function soak(first: number, seeds: number, build: SampleBuild = {}): ComparedRe
     setup: [],
     isSimulated: true,
     lengthUs: 100,
+    tested: { cases: ['ledger'], hasFaults: true, idleChecks: [] },
     failures: [],
     expected: [],
     runs: sampledSeeds(measuredSeeds(first, seeds, build)),
@@ -211,6 +212,22 @@ describe('failures', () => {
     ]);
     expect(describeComparison(comparison)).toBe(
       '1 failure appeared (lost data); 1 failure did not recur',
+    );
+  });
+
+  test.each([
+    [{ cases: [] }, {}, 'B has no verdict'],
+    [{ cases: ['bank'] }, {}, 'B did not run the case ledger'],
+    [{ idleChecks: ['ledger.acked-present'] }, {}, 'B did not check ledger.acked-present'],
+    [{ hasFaults: false }, {}, 'B had no faults'],
+    [{}, { lengthUs: 10 }, 'B was too short'],
+    [{}, { isSimulated: false }, 'only one result is simulated'],
+  ])('have not disappeared if B could not have shown them: %j %j', (tested, scope, reason) => {
+    const b = { ...failing(), ...scope, tested: { ...failing().tested, ...tested } };
+    const comparison = compareResults(failing('10'), b);
+    expect(changesOf(comparison)).toEqual(['ledger.acked-present undecided']);
+    expect(describeComparison(comparison)).toBe(
+      `cannot tell whether 1 failure would recur (lost data): ${reason}`,
     );
   });
 

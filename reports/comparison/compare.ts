@@ -1,20 +1,18 @@
 /** Compares two runs or two soaks: their set-up, their failures, and their figures. */
+
 import type { Figure, FigureCondition } from '../../checker/figures.ts';
 import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { ComparedSide, ResultComparison } from '../model/comparison.ts';
 import { compareFailures, type FailuresOfResult } from './compare-failures.ts';
 import { compareFigures, type FigureRules, SIGNIFICANCE } from './compare-figures.ts';
+import { type TestedScope, whyNotShown } from './could-show.ts';
 import type { SampledRun } from './sampled-run.ts';
 
 /** A stored result, as far as it is compared. */
-export interface ComparedResult extends FailuresOfResult {
+export interface ComparedResult extends FailuresOfResult, TestedScope {
   readonly kind: ResultComparison['kind'];
   readonly side: ComparedSide;
   readonly setup: readonly SetupEntry[];
-  /** Virtual time is the same on every machine. */
-  readonly isSimulated: boolean;
-  /** The length of its workload, or the longest that a soak may generate. */
-  readonly lengthUs: number;
   readonly runs: readonly SampledRun[];
   /** Only of a ledger run: the quota breaches of its verification. */
   readonly verification?: BreachCounts | undefined;
@@ -57,7 +55,7 @@ export function compareResults(
     a: a.side,
     b: b.side,
     setup: withoutImpliedPlan(differences).map(({ role: _, ...difference }) => difference),
-    failures: compareFailures(a, b),
+    failures: compareFailures(a, b, (violations) => whyNotShown(violations, a, b)),
     ...verificationsOf(a, b),
     figures: compareFigures(runsOfA, runsOfB, { design, level, isComparable }),
     notes: [

@@ -118,14 +118,18 @@ export function describeFailureHarms(
 }
 
 /** What has changed from A to B, in one line. */
-export function describeComparison({ failures, figures }: ResultComparison): string {
+export function describeComparison(comparison: ResultComparison): string {
+  const { failures, figures } = comparison;
   const failuresThat = (wanted: ComparedFailure['change']): string[] => {
     const [worst, ...others] = failures.filter(({ change }) => change === wanted);
     if (worst === undefined) return [];
     const harm = worst.harms[0] && ` (${describeHarm(worst.harms[0].harm)})`;
+    const some = counted(others.length + 1, 'failure');
+    if (wanted === 'undecided')
+      return [`cannot tell whether ${some} would recur${harm ?? ''}: ${worst.reason}`];
     // A rare failure can be absent by chance, so the words must not suggest a fix.
     const verb = wanted === 'disappeared' ? 'did not recur' : wanted;
-    return [`${counted(others.length + 1, 'failure')} ${verb}${harm ?? ''}`];
+    return [`${some} ${verb}${harm ?? ''}`];
   };
   const countOf = (...wanted: FigureResult[]): number =>
     figures.filter(({ result }) => wanted.includes(result)).length;
@@ -135,6 +139,7 @@ export function describeComparison({ failures, figures }: ResultComparison): str
     ...failuresThat('appeared'),
     ...figuresThat('worse', countOf('worse')),
     ...failuresThat('disappeared'),
+    ...failuresThat('undecided'),
     ...figuresThat('better', countOf('better')),
     ...figuresThat('different', countOf('higher', 'lower')),
   ];
@@ -142,6 +147,9 @@ export function describeComparison({ failures, figures }: ResultComparison): str
   const [suspect] = undecided.filter(looksWorse).sort(byWorsening);
   const example = suspect ? `, such as ${describeFigure(suspect)}` : '';
   const untold = `cannot tell for ${counted(undecided.length, 'figure')}${example}`;
+  const unjudged = (['a', 'b'] as const).find((side) => comparison[side].verdict === 'unknown');
+  if (changes.length === 0 && unjudged)
+    return `cannot tell: ${unjudged.toUpperCase()} has no verdict`;
   if (changes.length > 0) return [...changes, ...(suspect ? [untold] : [])].join('; ');
   const unchanged = countOf('no clear difference');
   if (unchanged > 0 && undecided.length === 0) return 'no clear difference';

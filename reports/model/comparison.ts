@@ -47,10 +47,12 @@ export interface SetupDifference {
   readonly b: string;
 }
 
-/** A distinct failure. Its fields are those of B, unless it has disappeared. */
+/** A distinct failure. Its fields are those of B, unless only A has it. */
 export interface ComparedFailure {
-  /** Whether only B has it, only A, or both. */
-  readonly change: 'appeared' | 'disappeared' | 'remains';
+  /** Whether only B has it, only A, or both. `undecided`: only A, and B could not have shown it. */
+  readonly change: 'appeared' | 'disappeared' | 'remains' | 'undecided';
+  /** Why B could not have shown it; only if it is undecided. */
+  readonly reason?: string;
   /** All that it did to users, the worst first; empty if it only prevented a verdict. */
   readonly harms: readonly HarmSummary[];
   /** The check that failed. */

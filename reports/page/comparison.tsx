@@ -98,12 +98,14 @@ const LOOKS: Readonly<Record<ComparedFailure['change'], string>> = {
   appeared: 'invalid',
   disappeared: 'valid',
   remains: 'invalid',
+  undecided: 'unknown',
 };
 
 const CHANGES: Readonly<Record<ComparedFailure['change'], string>> = {
   appeared: 'Only in B',
   disappeared: 'Only in A',
   remains: 'In both',
+  undecided: 'In A, and B could not have shown it',
 };
 
 function failureOf(failure: ComparedFailure, { kind }: ResultComparison): JSX.Element {

@@ -61,7 +61,7 @@ function failureLines({ failures, kind }: ResultComparison, { verbose }: TextOpt
   const changed = failures.filter(({ change }) => change !== 'remains');
   const shown = verbose ? failures : changed.slice(0, FAILURES_SHOWN);
   const lineOf = (failure: ComparedFailure): string =>
-    `${failure.change}: ${describeFailureHarms(failure, kind)}: ${shortened(failure.cause)}`;
+    `${failure.reason ? `cannot tell (${failure.reason})` : failure.change}: ${describeFailureHarms(failure, kind)}: ${shortened(failure.cause)}`;
   const hidden = failures.filter((failure) => !shown.includes(failure));
   const counts = [...groupBy(hidden, ({ change }) => change)].map(([change, { length }]) =>
     change === 'remains' ? `${counted(length, 'failure')} in both` : `${length} more ${change}`,

@@ -7,6 +7,7 @@ import { figuresOf } from '../../reports/comparison/sampled-run.ts';
 import { failuresOfRun } from '../../reports/failures/of-run.ts';
 import { harmsOf } from '../../reports/failures/rank.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
+import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { targetName } from '../../reports/wording/target-name.ts';
 import { composeMeasurements } from '../report/compose-measurements.ts';
 import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from './setup.ts';
@@ -45,7 +46,15 @@ export function comparedRun(report: RunReport): ComparedResult {
     ],
     isSimulated,
     lengthUs: safety === undefined ? 0 : safety.untilUs - safety.fromUs,
-    failures: failuresOfRun(violations).map((own) => {
+    tested: {
+      cases: verdict === 'unknown' ? [] : [summary.case],
+      hasFaults: faults.length > 0,
+      idleChecks: report.checks
+        .filter((one) => one.verdict === 'unknown' || isNotExercised(one))
+        .map(({ name }) => name),
+    },
+    // The lack of a verdict, as after an interrupt, is no failure of what the run has tested.
+    failures: failuresOfRun(violations.filter(({ harm }) => harm !== undefined)).map((own) => {
       const [{ check, cause }] = own;
       return { check, cause, violations: own, harms: harmsOf([own]), count: 1 };
     }),

@@ -24,6 +24,7 @@ export function soakWithFigure(
     setup: [],
     isSimulated: true,
     lengthUs: 100,
+    tested: { cases: ['ledger'], hasFaults: true, idleChecks: [] },
     failures: [],
     expected: [],
     runs: seeds.map((samples, nth) => ({

@@ -27,9 +27,28 @@ export function comparedSoak(
       ...setupOfPlan(plan),
     ],
     ...conditionsOf(plan),
+    tested: testedBy(report),
     failures: report.failures,
     expected: report.expectedViolations ?? [],
     runs,
+  };
+}
+
+function testedBy({
+  bound,
+  searched,
+  coverage,
+  ending,
+  ...report
+}: SoakReport): ComparedResult['tested'] {
+  // A damaged soak may have lost the very failure.
+  const hasVerdict = bound.judged > 0 && (ending !== 'damaged' || bound.failures > 0);
+  const recorded = Object.keys(searched?.cases ?? {});
+  const cases = recorded.length > 0 ? recorded : [report.case];
+  return {
+    cases: hasVerdict ? cases : [],
+    hasFaults: searched?.faults !== 0,
+    idleChecks: coverage?.notExercised ?? [],
   };
 }
 

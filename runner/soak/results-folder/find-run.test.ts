@@ -33,7 +33,9 @@ function runIn(parent: string, time: string, seed: number, isFinished = true): s
 }
 
 function soakAt(path: string): string {
-  return folderWith(path, { 'soak.json': { schema: 'wavetank.soak-record/1', plan: { swarm: {} } } });
+  return folderWith(path, {
+    'soak.json': { schema: 'wavetank.soak-record/1', plan: { swarm: {} } },
+  });
 }
 
 const own = runIn(out, '01:00:00.000', 1);
