@@ -51,3 +51,8 @@ export function formatDuration(us: number): string {
   }
   return text === '' ? '0s' : text;
 }
+
+/** The µs of `0:37:12.123`, `37:12` or `12.5`. */
+export function parseClock(text: string): number {
+  return Math.round(text.split(':').reduce((sum, part) => sum * 60 + Number(part), 0) * 1e6);
+}

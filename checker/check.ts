@@ -24,6 +24,9 @@ export function defineCheck<Input>(
 
 export { CHECKER_FAILED };
 
+/** A page embeds each of them. */
+const AFFECTED_LISTED = 5000;
+
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 
 /** The collector of one check, which may also find that it cannot decide. */
@@ -34,6 +37,8 @@ export class CheckCollector extends Collector {
   failure: string | undefined = undefined;
   private unknownOutcome: Outcome | undefined = undefined;
   private readonly lesser: ObservedViolation[] = [];
+  private readonly affected = new Set<number>();
+  private affectedUnit = '';
 
   constructor(private readonly rule: RuleId) {
     super();
@@ -42,6 +47,16 @@ export class CheckCollector extends Collector {
   /** Reports a violation of the check's own rule. `atUs` is `NO_TIME` if it is not known. */
   add(atUs: number, stated: StatedViolation | (() => StatedViolation)): void {
     this.report(this.rule, atUs, stated);
+  }
+
+  /**
+   * Counts an operation towards the damage of the violations.
+   *
+   * @param index in the history; negative for one from before it, such as a loaded transfer
+   */
+  affects(index: number, unit = 'operation'): void {
+    this.affected.add(index);
+    this.affectedUnit = unit;
   }
 
   /** Reports a violation that leads the result only if those before it are expected. */
@@ -63,6 +78,7 @@ export class CheckCollector extends Collector {
     Object.assign(copy, { note, failure, unknownOutcome });
     copy.adopt(this);
     copy.lesser.push(...this.lesser);
+    for (const index of this.affected) copy.affects(index, this.affectedUnit);
     return copy;
   }
 
@@ -88,7 +104,15 @@ export class CheckCollector extends Collector {
     const cause = renderCause(first, total);
     const also = others.length > 0 && { alsoViolated: others.map(withCause) };
     const undecided = this.unknownOutcome && { undecided: this.unknownOutcome.cause };
-    return { verdict: 'invalid', cause, ops: [], ...first, ...counts, ...also, ...undecided };
+    const stated = { ...first, ...this.damage() };
+    return { verdict: 'invalid', cause, ops: [], ...stated, ...counts, ...also, ...undecided };
+  }
+
+  private damage(): Pick<ObservedViolation, 'affected'> {
+    const { affected, affectedUnit: unit } = this;
+    if (affected.size === 0) return {};
+    const ops = [...affected].filter((index) => index >= 0).sort((a, b) => a - b);
+    return { affected: { total: affected.size, unit, ops: ops.slice(0, AFFECTED_LISTED) } };
   }
 }
 

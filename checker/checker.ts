@@ -82,6 +82,7 @@ export function violationsOf(check: Omit<CheckResult, 'examined' | 'unit'>): Ren
     ...(site && { site }),
     ...(harm && { harm }),
     ...(chain && { chain }),
+    ...(check.affected && { affected: check.affected }),
   };
   return [{ rule, cause, ops, ...details }, ...(check.alsoViolated ?? [])];
 }

@@ -11,7 +11,7 @@ import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
 import { run as runAndKeep } from '../runner/run/run.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
-import { addToIndex } from '../runner/soak/results-folder/write-index.ts';
+import { addToIndex, startIndex } from '../runner/soak/results-folder/write-index.ts';
 import { readRequest } from './read-request.ts';
 import type { RunFlags } from './run-flags.ts';
 
@@ -89,7 +89,13 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
 export async function run(request: RunRequest = {}): Promise<Kept> {
   const stopping = (): boolean => request.signal?.aborted === true;
   const resolved = await readRequest(request);
-  const { summary, checks } = await runAndKeep({ ...resolved, stopping, progress: SILENT });
+  const onVerdict = (): void => startIndex(resolved.out);
+  const { summary, checks } = await runAndKeep({
+    ...resolved,
+    stopping,
+    onVerdict,
+    progress: SILENT,
+  });
   for (const warning of summary.warnings ?? []) process.emitWarning(warning, 'WavetankWarning');
   addToIndex(resolved.out, summary.runDir, SILENT.say);
   const { verdict, seed, hash, runDir: folder, report } = summary;

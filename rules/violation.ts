@@ -28,6 +28,18 @@ export interface ObservedViolation extends Pick<ViolationIdentity, 'site'> {
   readonly ops?: readonly number[];
   /** The entries of a ledger account that show it. */
   readonly chain?: ChainExcerpt;
+  /** The size of its damage, if its check can tell. */
+  readonly affected?: AffectedOperations;
+}
+
+/** All operations for which a check has found its rule violated. */
+export interface AffectedOperations {
+  /** Their number. */
+  readonly total: number;
+  /** Singular noun for one of them: `transfer`, `operation`. */
+  readonly unit: string;
+  /** Their indices in the history, ascending; at most a few thousand. */
+  readonly ops: readonly number[];
 }
 
 /** A violation as its site states it, without the parts that follow from its rule. */
@@ -50,6 +62,8 @@ export interface Violation extends ViolationIdentity {
   readonly component: Component;
   /** The violation in one sentence. */
   readonly cause: string;
+  /** How many operations it has affected, if its check can tell. */
+  readonly affected?: Omit<AffectedOperations, 'ops'>;
   /** When it was first seen, in µs from the start of the run; absent if that is not known. */
   readonly atUs?: number;
   /** Present if `expected-findings` accepts it, or if its label does not fail the run. */

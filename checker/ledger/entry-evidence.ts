@@ -1,5 +1,6 @@
 /** Evidence about the entries of the ledger's table and the transfers that wrote them. */
 import type { DifferingRow, Evidence, InvolvedTransaction } from '../../rules/evidence.ts';
+import type { CheckCollector } from '../check.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 import { LEDGER_F } from './ledger-ops.ts';
@@ -29,6 +30,17 @@ export function entryEvidence(ledger: JoinedLedger, facts: EntryFacts): Evidence
     transactions,
     rows: { title, columns: COLUMNS, rows, total: rows.length },
   };
+}
+
+/** Counts a posting towards the damage, unless no transfer wrote it. */
+export function countAffected(
+  collector: CheckCollector,
+  ledger: JoinedLedger,
+  posting: number,
+): void {
+  if (posting < 0) return;
+  const id = ledger.isLoaded(posting) ? -1 - posting : ledger.postings.op.at(posting);
+  collector.affects(id, LEDGER_F.transfer);
 }
 
 /** A row of the final read; `balance` replaces its own. */

@@ -5,7 +5,7 @@ import type { CheckCollector } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
 import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
-import { ANY, cellsOf, entryEvidence, shown } from './entry-evidence.ts';
+import { ANY, cellsOf, countAffected, entryEvidence, shown } from './entry-evidence.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 
 /**
@@ -23,6 +23,7 @@ export function checkCausalityUnique(collector: CheckCollector, ledger: JoinedLe
     if (table.cid.at(before) !== cid) continue;
     const rows = [before, row].sort((a, b) => writtenAtUs(a) - writtenAtUs(b));
     const atUs = rows.map(writtenAtUs).findLast(Number.isFinite);
+    for (const one of rows) countAffected(collector, ledger, ledger.postingOfRow(one));
     collector.add(atUs ?? NO_TIME, () => describeDuplicate(ledger, rows));
   }
   return table.length;
@@ -133,6 +134,7 @@ export function checkBalanceChain(collector: CheckCollector, ledger: JoinedLedge
     }
     if (follows(ledger, tiesFrom, tiesUntil, row)) continue;
     const link = tiesFrom === tiesUntil ? undefined : order[tiesFrom];
+    countAffected(collector, ledger, ledger.postingOfRow(row));
     collector.add(ledger.timeOfRow(row), () => describeBalance(ledger, row, link));
   }
   return table.length;

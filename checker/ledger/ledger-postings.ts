@@ -3,7 +3,13 @@ import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
 import type { CheckCollector } from '../check.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
-import { entryEvidence, foundCells, pairedByAccount, requestedCells } from './entry-evidence.ts';
+import {
+  countAffected,
+  entryEvidence,
+  foundCells,
+  pairedByAccount,
+  requestedCells,
+} from './entry-evidence.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 
 /**
@@ -20,6 +26,7 @@ export function checkPostingPairs(collector: CheckCollector, ledger: JoinedLedge
     if (count === 1 && isLoaderRow(ledger, first)) continue;
     transfers++;
     if (count === 2 && cancel(ledger, first, second)) continue;
+    countAffected(collector, ledger, ledger.postingOfGroup[group] as number);
     collector.add(ledger.timeOfRow(first), () => ({
       message: say`${unpaired(ledger.authorOf(first), count)}: ${rowTexts(ledger, first, second)}`,
       ...aboutGroup(ledger, group, 'two entries whose amounts cancel out'),
@@ -44,6 +51,7 @@ export function checkAckedPresent(collector: CheckCollector, ledger: JoinedLedge
     const group = ledger.groupOfPosting[posting] as number;
     if (group >= 0 && ledger.rowCount[group] === 2 && matchesRequest(ledger, posting, group))
       continue;
+    countAffected(collector, ledger, posting);
     collector.add(ledger.timeOfPosting(posting), () => describeAcked(ledger, posting, group));
   }
   return acknowledged;
@@ -100,6 +108,7 @@ export function checkNoPhantom(collector: CheckCollector, ledger: JoinedLedger):
     transfers++;
     if (posting >= 0 && !failed && matchesRequest(ledger, posting, group)) continue;
     const atUs = posting < 0 ? NO_TIME : ledger.timeOfPosting(posting);
+    countAffected(collector, ledger, posting);
     collector.add(atUs, () => describePhantom(ledger, posting, group));
   }
   return transfers;

@@ -63,8 +63,7 @@ export class AcknowledgedOutcomes {
   private compared = 0;
   private tookEffect = 0;
   private wrong: Misreport | undefined = undefined;
-  private others = 0;
-  private readonly listed: number[] = [];
+  private readonly misreported: number[] = [];
 
   constructor(private readonly truth: Truth) {}
 
@@ -84,6 +83,7 @@ export class AcknowledgedOutcomes {
     collector.failure = this.guard.failure;
     if (this.tookEffect > 0) collector.note = `${this.tookEffect} committed without a response`;
     const { wrong } = this;
+    for (const index of this.misreported) collector.affects(index);
     if (wrong !== undefined) collector.add(wrong.claim.atUs, () => this.describe(wrong));
     return this.compared;
   }
@@ -110,7 +110,7 @@ export class AcknowledgedOutcomes {
     const { index, f, outcome, error = '', startTs } = claim;
     const why = error.replace(/^\d+ /, '');
     const reported = outcome === 'ok' ? 'committed' : `failed${why && ` (${why})`}`;
-    const { others } = this;
+    const others = this.misreported.length - 1;
     const more =
       others === 0 ? '' : `; ${others} more ${others === 1 ? 'was' : 'were'} misreported`;
     const commitTs = this.truth.commitTsOf(startTs);
@@ -122,7 +122,7 @@ export class AcknowledgedOutcomes {
     const isLost = fate === 'lost';
     return {
       message: say`${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`,
-      ops: [...new Set([index, ...this.listed])],
+      ops: [...new Set([index, ...this.misreported.slice(0, LISTED)])],
       evidence: {
         kind: isLost ? 'symptom' : 'cause',
         component: isLost ? 'unknown' : 'client',
@@ -155,8 +155,7 @@ export class AcknowledgedOutcomes {
   }
 
   private blame(claim: Claim, fate: string): void {
-    if (this.wrong !== undefined) this.others++;
-    if (this.listed.length < LISTED) this.listed.push(claim.index);
+    this.misreported.push(claim.index);
     if (this.wrong === undefined || claim.atUs < this.wrong.claim.atUs)
       this.wrong = { claim, fate };
   }

@@ -16,7 +16,7 @@ import { warn } from '../../runner/run/warn.ts';
 import { portable } from '../../runner/settings/project-path.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import { targetOf } from '../../runner/settings/target.ts';
-import { addToIndex } from '../../runner/soak/results-folder/write-index.ts';
+import { addToIndex, startIndex } from '../../runner/soak/results-folder/write-index.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { StoreError } from '../../runner/store/store-error.ts';
 import { pasteable } from '../flags/pasteable.ts';
@@ -71,6 +71,7 @@ export async function runCommand(
   const onVerdict = (summary: RunSummary): void => {
     exitCode = summary.exitCode;
     hasVerdict = true;
+    startIndex(out);
   };
   const unwritable = (error: StoreError): void => {
     progress.done();

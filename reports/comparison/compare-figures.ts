@@ -13,9 +13,10 @@
  * first kind of comparison requires the larger change.
  */
 import { cached } from '../../base/cached.ts';
+import { counted } from '../../base/counted.ts';
 import type { Figure } from '../../checker/figures.ts';
 import type { ComparedFigure, FigureResult } from '../model/comparison.ts';
-import { ratioOf, VISIBLE_RATIO } from './comparison-words.ts';
+import { formatFigure, ratioOf, VISIBLE_RATIO } from './comparison-words.ts';
 import { type MatchedFigure, samplesOf, testFigure } from './figure-test.ts';
 import { probabilityOfDivision } from './fisher-test.ts';
 import { rulesOutRegression } from './rule-out.ts';
@@ -40,7 +41,7 @@ type ByStratum = ReadonlyMap<string, readonly Figure[]>;
 
 interface Measured {
   readonly figure: Figure;
-  readonly values: Pick<ComparedFigure, 'a' | 'b' | 'samples'>;
+  readonly values: Pick<ComparedFigure, 'a' | 'b' | 'matched' | 'samples'>;
   readonly matched: MatchedFigure;
   /** Absent if it is incomparable, or if no outcome of so few samples could reach the level. */
   readonly test?: TestOutcome;
@@ -108,15 +109,24 @@ function measure(ofA: ByStratum, ofB: ByStratum, rules: Required<FigureRules>): 
     figure.statistic === 'peak' ||
     [allOfA, allOfB].some(hasOnlyValues);
   const matched = { all: { a: allOfA, b: allOfB }, strata, isByRun };
-  // Both sides weigh a stratum alike, so another mix of cases does not move their values.
-  const valueOn = (side: 'a' | 'b', all: readonly Figure[]): number => {
-    const parts = strata.map((one) => ({ value: typicalOf(one[side]), weight: one.weight }));
-    return parts.length > 0 ? average(figure, parts) : typicalOf(all);
-  };
+  // Both sides weigh a stratum alike, so another mix of cases does not move the tested values.
+  const valueOn = (side: 'a' | 'b'): number =>
+    average(
+      figure,
+      strata.map((one) => ({ value: typicalOf(one[side]), weight: one.weight })),
+    );
   const samples = samplesOf(matched);
+  const whole = {
+    ...(allOfA.length > 0 && { a: typicalOf(allOfA) }),
+    ...(allOfB.length > 0 && { b: typicalOf(allOfB) }),
+  };
+  const over = counted(strata.length, rules.design === 'paired' ? 'seed' : 'case');
+  const tested = strata.length > 0 ? { a: valueOn('a'), b: valueOn('b'), over } : undefined;
+  const differs = (side: 'a' | 'b'): boolean =>
+    formatFigure(tested?.[side], figure.unit) !== formatFigure(whole[side], figure.unit);
   const values = {
-    ...(allOfA.length > 0 && { a: valueOn('a', allOfA) }),
-    ...(allOfB.length > 0 && { b: valueOn('b', allOfB) }),
+    ...whole,
+    ...(tested && (differs('a') || differs('b')) && { matched: tested }),
     samples: sizesOf(samples),
   };
   const isTestable =
@@ -128,7 +138,8 @@ function resultOf(measured: Measured, limit: number, rules: FigureRules): Figure
   const { figure, values, matched, test } = measured;
   if (!rules.isComparable(figure)) return 'incomparable';
   if (test === undefined) return 'too few samples';
-  const isHigher = (values.b ?? 0) > (values.a ?? 0);
+  const { a = 0, b = 0 } = values.matched ?? values;
+  const isHigher = b > a;
   const ratio = ratioOf(values);
   if (test.p <= limit && test.isHigher === isHigher && ratio >= LEAST_RATIO[rules.design]) {
     const direction = isHigher ? 'higher' : 'lower';

@@ -67,7 +67,9 @@ describe('soaks with different seeds', () => {
     expect(new Set(comparison.figures.map(({ result }) => result))).toEqual(
       new Set(['too few samples']),
     );
-    expect(describeComparison(comparison)).toContain(`cannot tell for 7 figures, such as ${KILL}`);
+    expect(describeComparison(comparison)).toContain(
+      `too few samples to compare 7 figures, such as ${KILL}`,
+    );
   });
 
   test('do not report a certain change of 5 %', () => {

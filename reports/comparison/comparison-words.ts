@@ -18,6 +18,12 @@ import type {
 /** A change by this factor must have been visible before a figure is called unchanged. */
 export const VISIBLE_RATIO = 2;
 
+/** What to do about `too few samples`. */
+export const MORE_SAMPLES =
+  'For more samples, run more seeds or longer ones. The same seeds on both sides need the fewest.';
+
+type Values = Pick<ComparedFigure, 'a' | 'b' | 'matched'>;
+
 const FORMATS: Readonly<Record<FigureUnit, (value: number) => string>> = {
   seconds: (value) => span(Math.round(value * SECOND_US)),
   bytes: (value) => formatSize(Math.round(value)),
@@ -39,15 +45,26 @@ export function hasChanged({ result }: ComparedFigure): boolean {
 }
 
 /** `+104 %`; empty if either value is missing, or if the first is zero. */
-export function describeChange({ a, b }: Pick<ComparedFigure, 'a' | 'b'>): string {
+export function describeChange(figure: Values): string {
+  const { a, b } = figure.matched ?? figure;
   if (!a || b === undefined) return '';
   const percent = Math.round(100 * (b / a - 1));
   return `${percent < 0 ? '−' : '+'}${count(Math.abs(percent))} %`;
 }
 
 /** `downtime when TiKV was killed, 9.8 s → 20 s`. */
-export function describeFigure({ name, unit, a, b }: ComparedFigure): string {
-  return `${name}, ${formatFigure(a, unit)} → ${formatFigure(b, unit)}`;
+export function describeFigure(figure: ComparedFigure, dayOfA?: string): string {
+  const { name, unit, a, b, matched } = figure;
+  const day = dayOfA === undefined ? '' : ` on ${dayOfA}`;
+  const whole = `${name}, ${formatFigure(a, unit)}${day} → ${formatFigure(b, unit)}`;
+  return matched ? `${whole} (${describeMatched(figure)})` : whole;
+}
+
+/** `2.2 s → 4 s in the 3 cases that both have`; empty if those are the values of the whole. */
+export function describeMatched({ matched, unit }: ComparedFigure): string {
+  if (matched === undefined) return '';
+  const { a, b, over } = matched;
+  return `${formatFigure(a, unit)} → ${formatFigure(b, unit)} in the ${over} that both have`;
 }
 
 /** Whether a regression is neither shown nor ruled out. */
@@ -56,13 +73,15 @@ export function isUndecided({ result }: ComparedFigure): boolean {
 }
 
 /** The larger value divided by the smaller one. */
-export function ratioOf({ a, b }: Pick<ComparedFigure, 'a' | 'b'>): number {
+export function ratioOf(figure: Values): number {
+  const { a, b } = figure.matched ?? figure;
   return a === undefined || b === undefined || a === b ? 1 : Math.max(a, b) / Math.min(a, b);
 }
 
 /** Whether its values are comparable, and B is at least twice as bad, whatever the test says. */
 export function looksWorse(figure: ComparedFigure): boolean {
-  const { a = 0, b = 0, worseIf, result } = figure;
+  const { worseIf, result } = figure;
+  const { a = 0, b = 0 } = figure.matched ?? figure;
   const direction = b > a ? 'higher' : 'lower';
   return result !== 'incomparable' && direction === worseIf && ratioOf(figure) >= VISIBLE_RATIO;
 }
@@ -73,25 +92,20 @@ export function looksWorse(figure: ComparedFigure): boolean {
  */
 export function byWorsening(x: ComparedFigure, y: ComparedFigure): number {
   const sizeOf = (figure: ComparedFigure): number => {
-    const { a = 0, b = 0, unit } = figure;
+    const { a = 0, b = 0 } = figure.matched ?? figure;
     if (!looksWorse(figure)) return 0;
-    if (unit === 'share') return 100 * Math.abs(b - a);
+    if (figure.unit === 'share') return 100 * Math.abs(b - a);
     return a === 0 ? VISIBLE_RATIO : ratioOf(figure);
   };
   return sizeOf(y) - sizeOf(x) || 0;
 }
 
-export function describeResult({ result }: Pick<ComparedFigure, 'result'>): string {
-  return result === 'too few samples' ? 'cannot tell' : result;
-}
-
-/** `other figures: 3 with no clear difference, cannot tell for 4, 2 left out`. */
+/** `other figures: 3 with no clear difference, 4 with too few samples, 2 left out`. */
 export function describeOthers(
   figures: readonly ComparedFigure[],
   label = 'other figures',
 ): string {
-  const counts = [...groupBy(figures, describeResult)].map(([result, { length }]) => {
-    if (result === 'cannot tell') return `${result} for ${length}`;
+  const counts = [...groupBy(figures, ({ result }) => result)].map(([result, { length }]) => {
     return result === 'incomparable' ? `${length} left out` : `${length} with ${result}`;
   });
   return `${label}: ${counts.join(', ')}`;
@@ -108,13 +122,14 @@ export function describeVerifications(
   });
 }
 
-/** `lost data, a leak in 3 seeds`. */
+/** `lost data in 2 seeds, a leak in 3 seeds`. */
 export function describeFailureHarms(
   failure: ComparedFailure,
   kind: ResultComparison['kind'],
 ): string {
-  const harms = failure.harms.map(({ harm }) => describeHarm(harm)).join(', ') || 'no verdict';
-  return kind === 'run' ? harms : `${harms} in ${counted(failure.count, 'seed')}`;
+  const where = (seeds: number): string => (kind === 'run' ? '' : ` in ${counted(seeds, 'seed')}`);
+  const harms = failure.harms.map((one) => describeHarm(one.harm) + where(one.count));
+  return harms.join(', ') || `no verdict${where(failure.count)}`;
 }
 
 /** What has changed from A to B, in one line. */
@@ -146,7 +161,7 @@ export function describeComparison(comparison: ResultComparison): string {
   const undecided = figures.filter(isUndecided);
   const [suspect] = undecided.filter(looksWorse).sort(byWorsening);
   const example = suspect ? `, such as ${describeFigure(suspect)}` : '';
-  const untold = `cannot tell for ${counted(undecided.length, 'figure')}${example}`;
+  const untold = `too few samples to compare ${counted(undecided.length, 'figure')}${example}`;
   const unjudged = (['a', 'b'] as const).find((side) => comparison[side].verdict === 'unknown');
   if (changes.length === 0 && unjudged)
     return `cannot tell: ${unjudged.toUpperCase()} has no verdict`;
@@ -154,6 +169,6 @@ export function describeComparison(comparison: ResultComparison): string {
   const unchanged = countOf('no clear difference');
   if (unchanged > 0 && undecided.length === 0) return 'no clear difference';
   if (unchanged > 0) return `${untold}; no clear difference in ${count(unchanged)}`;
-  const reason = countOf('too few samples') > 0 ? untold : 'cannot tell: no comparable figure';
+  const reason = countOf('too few samples') > 0 ? untold : 'no figure is comparable';
   return `no failure appeared or disappeared; ${reason}`;
 }

@@ -11,7 +11,7 @@ import { byWorsening, describeFigure, looksWorse } from './comparison-words.ts';
  */
 export function describeTrend(trends: readonly NightlyTrend[], soaks: readonly string[]): string {
   const nights = lastNightsOf(trends, soaks);
-  if (nights.length === 0) return 'cannot tell: no earlier night has figures of the same set-up';
+  if (nights.length === 0) return 'no earlier night has figures of the same set-up';
   const parts = [...describeWorse(nights), ...describeOtherFigures(trends, soaks)];
   return parts.join('; ') || 'no figure is clearly worse than on the nights before';
 }
@@ -25,7 +25,7 @@ export function describeOtherFigures(
   const alone = soaks.filter((soak) => !nights.some(({ name }) => name === soak));
   return [
     ...describeUndecided(nights),
-    ...(alone.length > 0 ? [`cannot tell for ${alone.join(', ')}: nothing to compare with`] : []),
+    ...(alone.length > 0 ? [`${alone.join(', ')} had nothing to compare with`] : []),
   ];
 }
 
@@ -52,8 +52,9 @@ function describeWorse(nights: readonly TrendNight[]): string[] {
 
 /** `downtime when TiKV was killed, 15 s → 2 min since 2026-11-01`. */
 export function describeWorseFigure(figure: WorseFigure): string {
-  const since = figure.since === undefined ? '' : ` since ${figure.since.slice(0, 10)}`;
-  return `${describeFigure(figure)}${since}`;
+  const { since, against } = figure;
+  if (since === undefined) return describeFigure(figure, against?.slice(0, 10));
+  return `${describeFigure(figure)} since ${since.slice(0, 10)}`;
 }
 
 function describeUndecided(nights: readonly TrendNight[]): string[] {
@@ -63,10 +64,12 @@ function describeUndecided(nights: readonly TrendNight[]): string[] {
   const [first] = undecided;
   if (first === undefined) return [];
   const notWorse = nights.reduce((total, night) => total + night.notWorse, 0);
-  const example = looksWorse(first) ? `, such as ${describeFigure(first)} in ${first.soak}` : '';
+  const example = looksWorse(first)
+    ? `, such as ${describeWorseFigure(first)} in ${first.soak}`
+    : '';
   const verb = notWorse === 1 ? 'is' : 'are';
   return [
-    `cannot tell for ${counted(undecided.length, 'figure')}${example}`,
+    `too few samples to compare ${counted(undecided.length, 'figure')}${example}`,
     ...(notWorse > 0 ? [`${count(notWorse)} ${verb} not clearly worse`] : []),
   ];
 }

@@ -41,6 +41,8 @@ export interface RunFiles {
   readonly others: readonly string[];
   /** The index page of its store, if there is one. */
   readonly index?: string;
+  /** The page of its soak, if it is a seed of one. */
+  readonly soak?: string;
 }
 
 /** The result of shrinking a run, with its contributions formatted for a table. */

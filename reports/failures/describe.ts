@@ -1,6 +1,7 @@
 /** Harms and failures in words, for every output. */
 import { count, counted } from '../../base/counted.ts';
 import { describeHarm, harmsData } from '../../rules/harm.ts';
+import type { Violation } from '../../rules/violation.ts';
 import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
 
 /**
@@ -26,11 +27,26 @@ export function describeLead(harms: readonly HarmSummary[], newAndKnown = ''): s
   return [...worst, ...(newAndKnown === '' ? [] : [`causes: ${newAndKnown}`])].join('; ');
 }
 
-/** `corrupt data in seed 4 and 3 others`. */
-export function describeExtent({ harm, seed, count: seeds, isExpected }: HarmSummary): string {
-  const what = describeHarm(harm, isExpected);
-  if (seed === undefined) return what;
-  return `${what} in seed ${seed}${seeds > 1 ? ` and ${counted(seeds - 1, 'other')}` : ''}`;
+/** More seeds than this are counted instead of named. */
+const SEEDS_NAMED = 3;
+
+/** `corrupt data in seeds 4, 9`, or `corrupt data in seed 4 and 3 others`. */
+export function describeExtent(summary: HarmSummary): string {
+  const what = describeHarm(summary.harm, summary.isExpected);
+  const { seed, seeds = seed === undefined ? [] : [seed], count: total } = summary;
+  return seeds.length === 0 ? what : `${what} in ${describeSeeds(seeds, total)}`;
+}
+
+/** `seed 4`, `seeds 4, 9`, or `seed 4 and 3 others`. */
+export function describeSeeds(seeds: readonly string[], total: number): string {
+  if (total <= 1) return `seed ${seeds[0]}`;
+  if (total <= SEEDS_NAMED && seeds.length === total) return `seeds ${seeds.join(', ')}`;
+  return `seed ${seeds[0]} and ${counted(total - 1, 'other')}`;
+}
+
+/** `11 transfers are affected`. */
+export function describeAffected({ total, unit }: NonNullable<Violation['affected']>): string {
+  return `${counted(total, unit)} ${total === 1 ? 'is' : 'are'} affected`;
 }
 
 /** The sentence of a harm, unless its failure has the same; then its rules. */

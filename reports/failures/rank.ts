@@ -8,6 +8,8 @@ import { isSymptom } from '../../rules/mechanisms.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
 
+const SEEDS_LISTED = 20;
+
 type Ranked = Pick<Violation, 'rule' | 'harm' | 'isExpected'>;
 
 /** Among equal harms, what a client saw comes first, because it needs no explanation. */
@@ -47,7 +49,8 @@ export function harmsOf(
     .sort(worstHarmFirst);
   const alike = groupBy(harmful, ({ harm, isExpected }) => `${harm} ${isExpected}`);
   return [...alike.values()].map((same) => {
-    const [{ harm, rule, cause, seed, runDir, isExpected }] = same;
+    const [{ harm, rule, cause, seed, runDir, isExpected, affected }] = same;
+    const seeds = [...new Set(same.flatMap((one) => one.seed ?? []))];
     return {
       harm: harm as Harm,
       rule,
@@ -55,6 +58,8 @@ export function harmsOf(
       ...(seed !== undefined && { seed }),
       ...(runDir && { runDir }),
       count: [...new Set(same.map((one) => one.seed))].reduce((sum, one) => sum + weightOf(one), 0),
+      ...(seeds.length > 1 && { seeds: seeds.slice(0, SEEDS_LISTED) }),
+      ...(affected && { affected }),
       rules: [...new Set(same.map((one) => one.rule))],
       ...(isExpected && { isExpected }),
     };

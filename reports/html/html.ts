@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
+import { shortened } from '../drawing/operations/excerpt.ts';
 import {
   type RunFiles,
   type ShrunkRun,
   type StorePageData,
   toPageData,
 } from '../drawing/page-data.ts';
+import type { HistoryExcerpt } from '../model/history-excerpt.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import { standingOf } from '../summary/standing.ts';
@@ -21,14 +23,21 @@ export function renderHtml(
   template = readTemplate('report'),
   shrunk?: ShrunkRun,
   files?: RunFiles,
+  operations = keyOperationsOf(report),
 ): string {
   const { summary } = report;
   return fillPage(template, {
     title: `${standingOf(report).verdict} · ${summary.case} · seed ${summary.seed} · Wavetank`,
     plain: renderText(report, { colour: false, verbose: true }),
     data: { ...toPageData(report, shrunk), files },
+    operations,
     ...(report.options === undefined ? {} : { simulation: readFileSync(simulationPath(), 'utf8') }),
   });
+}
+
+/** Without its history, a page has the few operations that its checks refer to. */
+function keyOperationsOf({ keyOperations }: RunReport): HistoryExcerpt {
+  return { operations: keyOperations.map(({ op }) => shortened(op)), isWhole: false };
 }
 
 /** Maximum number of runs on the index page, so that it still opens quickly. */

@@ -14,9 +14,10 @@ export function describeLogExtent(
   const whole = around
     ? `from ${clock(around.fromUs)} to ${clock(around.untilUs)}`
     : 'of the whole run';
-  if (logsOmitted === 0) return `${lines} ${whole}.`;
+  const outside = around ? ' The run folder has the lines before and after that.' : '';
+  if (logsOmitted === 0) return `${lines} ${whole}.${outside}`;
   const rest = `The run folder has ${count(logsOmitted)} more`;
   if (!around) return `${lines} ${whole}, with frequent messages sampled. ${rest} of that time.`;
   const [from, until] = [logs[0], logs.at(-1)].map((line) => clockMs(line?.atUs ?? 0));
-  return `${lines} from ${from} to ${until}. ${rest} ${whole}.`;
+  return `${lines} from ${from} to ${until}. ${rest} ${whole}, and the lines before and after that.`;
 }

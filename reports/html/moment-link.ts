@@ -1,4 +1,5 @@
 /** Links into a report: `#logs&t=11.073123&event=12&range=10..12`, with times in seconds. */
+import { parseClock } from '../../base/virtual-time.ts';
 import type { TimeWindow } from '../drawing/downsample.ts';
 
 /** A position of the time cursor. */
@@ -12,13 +13,16 @@ export interface Place {
   readonly section?: string | undefined;
   readonly moment?: Moment | undefined;
   readonly range?: TimeWindow | undefined;
+  /** The search of the tab Operations. */
+  readonly search?: string | undefined;
 }
 
 const seconds = (us: number): number => Math.round(us) / 1e6;
 
-export function formatPlace({ section, moment, range }: Place): string {
+export function formatPlace({ section, moment, range, search }: Place): string {
   const parts = [
     section,
+    search && `find=${encodeURIComponent(search)}`,
     moment && `t=${seconds(moment.atUs)}`,
     moment?.event !== undefined && `event=${moment.event}`,
     range && `range=${seconds(range.fromUs)}..${seconds(range.toUs)}`,
@@ -34,6 +38,7 @@ export function parsePlace(fragment: string): Place {
   const event = /^\d+$/.test(fields.get('event') ?? '') ? Number(fields.get('event')) : undefined;
   return {
     section: [...fields].find(([, value]) => value === '')?.[0],
+    search: fields.get('find') ?? undefined,
     moment: atUs === undefined ? undefined : { atUs, event },
     range: fromUs === undefined || toUs === undefined ? undefined : { fromUs, toUs },
   };
@@ -42,5 +47,5 @@ export function parsePlace(fragment: string): Place {
 /** Seconds, or a time as the report prints it: `0:37:12.123`. */
 function microseconds(text: string | null): number | undefined {
   if (text === null || !/^(\d+:){0,2}\d+(\.\d+)?$/.test(text)) return undefined;
-  return Math.round(text.split(':').reduce((sum, part) => sum * 60 + Number(part), 0) * 1e6);
+  return parseClock(text);
 }

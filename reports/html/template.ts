@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { packageRoot } from '../../package-root.ts';
+import type { HistoryExcerpt } from '../model/history-excerpt.ts';
 
 /** The pages: of a run, a store, a soak, a reproduction, a quota sweep and a comparison. */
 export const PAGES = {
@@ -38,16 +39,19 @@ export interface PageContent {
   readonly plain: string;
   /** Any JSON value; the page's own script renders it. */
   readonly data: unknown;
+  /** Only the tab Operations reads them. */
+  readonly operations?: HistoryExcerpt;
   /** The simulation, packed; absent: the page cannot run anything. */
   readonly simulation?: string;
 }
 
 /** Fills the placeholders of a template, such as `%WAVETANK_TITLE%`. */
 export function fillPage(template: string, content: PageContent): string {
-  const { title, plain, data, simulation = '' } = content;
+  const { title, plain, data, operations, simulation = '' } = content;
   // Functions, because "$" is special in a replacement string.
   return template
     .replace('%WAVETANK_DATA%', () => pack(data))
+    .replace('%WAVETANK_OPERATIONS%', () => (operations ? pack(operations) : ''))
     .replace('%WAVETANK_SIMULATION%', () => simulation)
     .replace('%WAVETANK_PLAIN%', () => escapeHtml(plain))
     .replace('%WAVETANK_TITLE%', () => escapeHtml(title));

@@ -1,5 +1,6 @@
 /** Messages between the report page and the simulation that it runs in a web worker. */
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { Op } from '../../checker/history.ts';
 
 /** A request to repeat a run, optionally without some of its faults. */
 export interface Attempt {
@@ -20,8 +21,13 @@ export interface AttemptResult {
   readonly simulatedUs: number;
 }
 
+/** A request for the statements of one operation. Its result is a `ReplayedOperation`. */
+export interface OperationReplay extends Pick<Attempt, 'options'> {
+  readonly operation: Pick<Op, 'index' | 'invokedAtUs' | 'completedAtUs'>;
+}
+
 /** Messages that the worker posts. */
-export type AttemptMessage =
+export type SimulationMessage<Result> =
   | { readonly reachedUs: number }
-  | { readonly result: AttemptResult }
+  | { readonly result: Result }
   | { readonly error: string };

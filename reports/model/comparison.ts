@@ -65,7 +65,7 @@ export interface ComparedFailure {
 
 /**
  * `higher` and `lower` are clear changes of a figure for which neither is a regression. With
- * `too few samples`, a regression is neither shown nor ruled out; reports say "cannot tell".
+ * `too few samples`, a regression is neither shown nor ruled out.
  */
 export type FigureResult =
   | 'worse'
@@ -84,10 +84,20 @@ export interface ComparedFigure {
   readonly unit: FigureUnit;
   /** The direction of a regression; absent if neither is one. */
   readonly worseIf?: 'higher' | 'lower';
-  /** Its value in A; absent without a sample. */
+  /** Its value in all of A, as the trend shows it; absent without a sample. */
   readonly a?: number;
-  /** Its value in B; absent without a sample. */
+  /** Its value in all of B; absent without a sample. */
   readonly b?: number;
+  /**
+   * The values that were tested, if they differ from those of the whole results: each of the seeds
+   * or cases that both have counts alike on both sides, and the others are left out.
+   */
+  readonly matched?: {
+    readonly a: number;
+    readonly b: number;
+    /** Such as `3 cases`. */
+    readonly over: string;
+  };
   /** The numbers of samples of A and of B that were compared. */
   readonly samples: readonly [a: number, b: number];
   /** The probability of such a difference by chance; absent if it was not tested. */

@@ -59,6 +59,10 @@ export interface HarmSummary extends Pick<Violation, 'rule' | 'cause' | 'isExpec
   readonly runDir?: string;
   /** Number of seeds with this harm. */
   readonly count: number;
+  /** Up to 20 of them, starting with `seed`; absent if there is only that. */
+  readonly seeds?: readonly string[];
+  /** How many operations that violation has affected, if its check can tell. */
+  readonly affected?: NonNullable<Violation['affected']>;
   /** All rules whose violations did this harm. */
   readonly rules: readonly string[];
 }

@@ -61,8 +61,8 @@ export interface RunReport {
   readonly contract?: ContractSummary & { readonly origin: FindingOrigin };
   readonly replayCommand: string;
   /**
-   * The run's options, which the page uses to repeat it; absent if the run is valid, used real
-   * servers, or has a user-defined case.
+   * The run's options, which the page uses to repeat it; absent if the run used real servers, or
+   * has a user-defined case.
    */
   readonly options?: object;
   /** Shell commands for further investigation, the most useful first. */

@@ -67,6 +67,8 @@ export interface PageSeed {
   readonly nemeses: string;
   /** Empty if it passed. */
   readonly cause: string;
+  /** `lost data (ledger.acked-present)` for each harm; absent without one. */
+  readonly harms?: string;
   readonly report: string;
 }
 

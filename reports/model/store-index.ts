@@ -30,12 +30,14 @@ export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt'> {
   /** The number of figures for which a regression is ruled out. */
   readonly notWorse: number;
   /** The figures for which it is neither shown nor ruled out; only of the last night. */
-  readonly undecided?: readonly ComparedFigure[];
+  readonly undecided?: readonly WorseFigure[];
 }
 
 export interface WorseFigure extends ComparedFigure {
   /** The start of the oldest night, if the figure is worse than on that; absent after a step. */
   readonly since?: string;
+  /** Otherwise the start of the night that had the value `a`. */
+  readonly against?: string;
 }
 
 export interface TrendFigure {

@@ -17,7 +17,7 @@ import { Shell } from './parts/shell.tsx';
 import { mastheadOf } from './run/run-masthead.tsx';
 import { shortcutsOf } from './run/run-shortcuts.ts';
 import { tabsOf } from './run/run-tabs.tsx';
-import { followAddress } from './time/address.ts';
+import { followAddress, linkTo } from './time/address.ts';
 import { TimeBar } from './time/time-bar.tsx';
 
 function Page(data: PageData): JSX.Element {
@@ -25,7 +25,8 @@ function Page(data: PageData): JSX.Element {
   const showsAll = useObserved(opened.showsAllEvents);
   const run = useMemo(() => (showsAll ? withAllEvents(opened) : opened), [showsAll]);
   // The rows have changed, so the cursor returns to the failure among them.
-  useLayoutEffect(() => (showsAll ? goToFailure(run) : undefined), [run]);
+  const first = useMemo(() => run, []);
+  useLayoutEffect(() => (run === first ? undefined : goToFailure(run)), [run]);
   const { report, view, operations } = run;
   useLayoutEffect(() => followAddress(view), []);
   const series = operations[busiest(operations, report.phases)];
@@ -44,6 +45,7 @@ function Page(data: PageData): JSX.Element {
       {...mastheadOf(run)}
       tabs={tabsOf(run)}
       shortcuts={shortcutsOf(run)}
+      addressOf={(tab) => linkTo(view, tab)}
       toolbar={timeBar}
       notice={report.running && <RunningNote what="run" {...report.running} />}
     />

@@ -6,7 +6,7 @@ import {
   transactionNames,
   violatingRow,
 } from '../drawing/sequence-rows.ts';
-import type { Moment } from '../html/moment-link.ts';
+import { type Moment, parsePlace } from '../html/moment-link.ts';
 import { Observable } from './parts/observable.ts';
 import { View } from './time/view.ts';
 
@@ -36,7 +36,7 @@ export function openRun(data: PageData): Run {
   const run = {
     ...data,
     rows,
-    showsAllEvents: new Observable(false),
+    showsAllEvents: new Observable(isOmitted(parsePlace(location.hash).moment, rows)),
     view: new View({ fromUs: 0, toUs }),
     transactions: transactionNames(involved, sequence?.events ?? []),
     failure:
@@ -44,6 +44,11 @@ export function openRun(data: PageData): Run {
   };
   goToFailure(run);
   return run;
+}
+
+/** Whether a link was copied from the diagram with all events, and names one that this lacks. */
+function isOmitted(moment: Moment | undefined, rows: readonly SequenceRow[]): boolean {
+  return moment?.event !== undefined && momentOf(rows, moment.event)?.atUs !== moment.atUs;
 }
 
 /** The run with the events that its diagram omitted. */

@@ -23,6 +23,7 @@ function Page(soak: SoakPageData): JSX.Element {
   return (
     <Shell
       trail={[`soak of ${soak.case}`, seeds]}
+      parents={[['all results', soak.files.find(([, link]) => link.endsWith('index.html'))?.[1]]]}
       verdict={running === undefined || verdict === 'invalid' ? verdict : 'running'}
       headline={soak.lead || headlineWithoutHarm(soak)}
       context={`${asSentence(tested)} · ${formatMinute(startedAt)} · ${extent}`}

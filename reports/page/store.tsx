@@ -9,9 +9,10 @@ import type { StorePageData } from '../drawing/page-data.ts';
 import type { IndexedRun } from '../model/store-index.ts';
 import { latestOf } from '../store-index/latest.ts';
 import { nightGrid } from '../store-index/night-grid.ts';
+import { openHarmOf } from '../store-index/open-harm.ts';
 import { mount } from './parts/mount.tsx';
 import { Shell } from './parts/shell.tsx';
-import { contextOf, headlineOf, LatestFailures } from './store/last-night.tsx';
+import { contextOf, EarlierHarm, headlineOf, LatestFailures } from './store/last-night.tsx';
 import { Nights } from './store/night-grid.tsx';
 import { Causes, Runs } from './store/saved-runs.tsx';
 import { Soaks } from './store/soaks.tsx';
@@ -22,6 +23,7 @@ function Page(data: StorePageData): JSX.Element {
   const total = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, runs.length + runsOmitted);
   const latest = latestOf(data);
   const grid = nightGrid(data);
+  const earlier = latest && openHarmOf(data, grid, latest);
   const lastNight = (latest?.results ?? []).flatMap((one) => ('seeds' in one ? one.name : []));
   const hasFailures =
     runs.some(({ verdict }) => verdict !== 'valid') ||
@@ -31,7 +33,7 @@ function Page(data: StorePageData): JSX.Element {
       trail={[`${counted(total, 'run')}, ${counted(soaks.length, 'soak')}`]}
       verdict={latest?.verdict}
       headline={latest ? headlineOf(latest) : 'no night has a result yet'}
-      context={latest && contextOf(latest, grid)}
+      context={latest && [earlier && <EarlierHarm {...earlier} />, contextOf(latest, grid)]}
       tabs={[
         latest !== undefined && {
           id: 'latest',

@@ -81,7 +81,7 @@ function earlierSoaksOf(result: Result): number {
   return 'seeds' in result && failuresOf(result).length > 0 ? result.earlierSoaks : 0;
 }
 
-function harmsIn(result: Result): readonly HarmSummary[] {
+export function harmsIn(result: Result): readonly HarmSummary[] {
   if ('seeds' in result) return result.harms;
   return harmsOfRun((result.violations ?? []).map((one) => ({ ...one, seed: result.seed })));
 }

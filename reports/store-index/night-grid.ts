@@ -21,6 +21,8 @@ export interface GridRow {
   readonly job: string;
   /** The target of the result in its latest cell. */
   readonly tested: string;
+  /** The positions of the cells that have another target than the one before them. */
+  readonly changes: readonly number[];
   /** For each night, its result with the worst verdict; undefined if the job did not run. */
   readonly cells: readonly (Result | undefined)[];
 }
@@ -38,9 +40,17 @@ export function nightGrid({ runs, soaks }: StoreIndex): NightGrid {
   const nights = byNight(results).slice(0, NIGHTS_SHOWN);
   const rows = [...groupBy(nights.flat(), jobOf).keys()].map((job) => {
     const cells = nights.map((night) => worstOf(night.filter((one) => jobOf(one) === job)));
-    return { job, tested: cells.find(Boolean)?.tested ?? '', cells: cells.reverse() };
+    const tested = cells.find(Boolean)?.tested ?? '';
+    return { job, tested, cells: cells.reverse(), changes: changesOfTarget(cells) };
   });
   return { nights: nights.map(summarise).reverse(), rows };
+}
+
+function changesOfTarget(cells: GridRow['cells']): number[] {
+  return cells.flatMap((cell, at) => {
+    const before = cells.slice(0, at).findLast((one) => one?.tested);
+    return cell?.tested && before && before.tested !== cell.tested ? at : [];
+  });
 }
 
 /** Newest first. As in `latestOf`, the newest result of a night decides which others it has. */

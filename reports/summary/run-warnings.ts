@@ -10,7 +10,7 @@ export function warningsOf({ servers, dimensions, verdict, caseWarnings }: RunSu
   return [
     ...(caseWarnings ?? []),
     ...(servers?.shortfalls ?? []),
-    ...(idle.length > 0 && verdict !== 'invalid' ? [`never ran: ${idle.join(', ')}`] : []),
+    ...(idle.length > 0 && verdict !== 'invalid' ? [`never completed: ${idle.join(', ')}`] : []),
     ...(earlier ? [describeEarlierSeeds(earlier)] : []),
     ...(servers?.failedAfterRun ? [FAILED_AFTER_RUN] : []),
   ];

@@ -4,8 +4,8 @@ import {
   describeChange,
   describeComparison,
   describeFailureHarms,
+  describeMatched,
   describeOthers,
-  describeResult,
   describeVerifications,
   formatFigure,
   hasChanged,
@@ -76,11 +76,11 @@ function figureLines(figures: readonly ComparedFigure[], options: TextOptions): 
   const shown = options.verbose ? figures : [...figures.filter(hasChanged), ...others];
   if (shown.length === 0) return figures.length === 0 ? [] : [describeOthers(figures, 'figures')];
   const cells = shown.map((figure) => {
-    const { name, unit, a, b } = figure;
-    const result = describeResult(figure);
+    const { name, unit, a, b, result } = figure;
     // As in benchstat, a change that may be noise is not given as a number.
     const verdict = hasChanged(figure) ? `${describeChange(figure)} ${result}`.trim() : result;
-    return [oneLine(name), formatFigure(a, unit), formatFigure(b, unit), verdict] as const;
+    const subset = figure.matched ? ` (${describeMatched(figure)})` : '';
+    return [oneLine(name + subset), formatFigure(a, unit), formatFigure(b, unit), verdict] as const;
   });
   const table = [['figure', 'A', 'B', ''] as const, ...cells];
   const widthOf = (column: 0 | 1 | 2 | 3): number =>

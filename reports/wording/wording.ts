@@ -43,15 +43,6 @@ export function asSentence(text: string): string {
   return text.replace(/^[a-z](?=[a-z]*[ ,;])/, (letter) => letter.toUpperCase());
 }
 
-/** Whether a text contains all of these words, ignoring case. */
-export function hasWords(text: string, words: string): boolean {
-  const lower = text.toLowerCase();
-  return words
-    .toLowerCase()
-    .split(/\s+/)
-    .every((word) => lower.includes(word));
-}
-
 /** Bytes in binary units with at most one decimal: `1.3 GiB`. */
 export function bytes(n: number): string {
   return roundedBytes(n, Math.round).text;

@@ -29,8 +29,19 @@ export function acceptExpected(check: CheckResult, list: readonly string[] = [])
     else expected.push({ signature, cause, harm });
   }
   if (expected.length === 0) return check;
-  const { rule, atUs, message, evidence, variant, site, harm, chain, alsoViolated, ...counts } =
-    check;
+  const {
+    rule,
+    atUs,
+    message,
+    evidence,
+    variant,
+    site,
+    harm,
+    chain,
+    affected,
+    alsoViolated,
+    ...counts
+  } = check;
   const rest = withExpected({ ...counts, ops: [] }, expected);
   const [first, ...others] = unexpected;
   if (first) return { ...rest, ...first, ...(others.length > 0 && { alsoViolated: others }) };

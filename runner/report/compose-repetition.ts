@@ -53,18 +53,18 @@ function step(purpose: string, command: string): NextCommand {
 /** What a second run of a simulation can add to the report. */
 export function replayPartsOf(
   { options, result: { plan } }: ReportInput,
-  headline: NonNullable<RunReport['headline']>,
+  headline: RunReport['headline'],
   hasFailure: boolean,
 ): Pick<RunReport, 'awaitsReplay' | 'options'> {
   // An application records its statements as it runs, and a mismatch of generated SQL has a script.
-  const isOwnCheck = headline.violated.startsWith(`${options.case}.`);
+  const isOwnCheck = headline?.violated.startsWith(`${options.case}.`);
   const isExplained =
     options.application !== undefined ||
     (isOwnCheck && capabilitiesOf(options.case).explainsMismatches);
-  // The page can repeat a failed run without some faults, but it bundles only the built-in cases.
-  const canRunInPage = kindNamed(options.case) !== undefined && plan.faults.length > 0;
+  // The page can repeat the run, but it bundles only the built-in cases.
+  const canRunInPage = kindNamed(options.case) !== undefined;
   return {
-    ...(hasFailure && headline.evidence && !isExplained && { awaitsReplay: true }),
+    ...(hasFailure && headline?.evidence && !isExplained && { awaitsReplay: true }),
     // It omits faults by their position in the plan, which an open-ended run lacks at first.
     ...(canRunInPage && { options: isOpenEnded(options) ? { ...options, plan } : options }),
   };

@@ -136,7 +136,7 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     remarks: composeRemarks(input),
     notChecked: notChecked(input),
     replayCommand: replay,
-    ...(headline && target.isSimulated && replayPartsOf(input, headline, violation !== undefined)),
+    ...(target.isSimulated && replayPartsOf(input, headline, violation !== undefined)),
     commands: nextCommands(input, replay, violation !== undefined),
   });
 }

@@ -11,6 +11,7 @@ import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
 import { contributionRows } from './contribution-row.ts';
+import { excerptOf } from './history-excerpt.ts';
 import { filesOf } from './run-files.ts';
 
 /**
@@ -80,7 +81,10 @@ function tryWrite(folder: RunFolder, file: string, toText: () => string): string
 
 /** The page of a report, with links to what is in its folder. */
 export function pageOf(folder: RunFolder, report: RunReport, willHaveJunit = false): string {
-  return renderHtml(report, undefined, shrunkRun(folder), filesOf(folder.path, willHaveJunit));
+  const files = filesOf(folder.path, willHaveJunit);
+  // A page that is rewritten every few seconds must not read the history each time.
+  const operations = report.running ? undefined : excerptOf(folder.path, report);
+  return renderHtml(report, undefined, shrunkRun(folder), files, operations);
 }
 
 /** The smallest run with the same failure, if the run was shrunk. */

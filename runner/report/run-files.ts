@@ -4,8 +4,9 @@ import type { RunFiles } from '../../reports/drawing/page-data.ts';
 import { FILES } from '../store/run-folder.ts';
 
 const INDEX = 'index.html';
+const SOAK_RECORD = 'soak.json';
 /** A run is two folders below its store, and up to four more inside a soak or a shrunk run. */
-const DEPTHS = [2, 3, 4, 5, 6];
+const ANCESTORS = [2, 3, 4, 5, 6].map((depth) => '../'.repeat(depth));
 /** The title of a page is within this many bytes of its start. */
 const HEAD_BYTES = 2048;
 
@@ -19,16 +20,19 @@ export function filesOf(folder: string, willHaveJunit: boolean): RunFiles {
     ...(willHaveJunit ? [FILES.junit] : []),
   ]);
   const index = indexOf(folder);
+  // The page of a soak may be written after that of its seed.
+  const soak = ANCESTORS.find((path) => existsSync(join(folder, path, SOAK_RECORD)));
   return {
     logs: (existsSync(logs) ? readdirSync(logs).sort() : []).map((name) => `${FILES.logs}/${name}`),
     others: [...names].filter((name) => !/^\.|\.(?:html|new)$/.test(name)).sort(),
     ...(index !== undefined && { index }),
+    ...(soak !== undefined && { soak: soak + FILES.html }),
   };
 }
 
 /** The nearest index page above a run. The project around a store may have an index.html, too. */
 function indexOf(folder: string): string | undefined {
-  const paths = DEPTHS.map((depth) => '../'.repeat(depth) + INDEX);
+  const paths = ANCESTORS.map((path) => path + INDEX);
   return paths.find((path) => headOf(join(folder, path)).includes('Wavetank</title>'));
 }
 

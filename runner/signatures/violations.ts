@@ -98,7 +98,10 @@ function ofCheck(check: CheckedRun['checks'][number]): WithEvidence[] {
   return stated.map((one) => {
     const facts = { check: name, cause: one.cause, harm: one.harm, atUs: one.atUs };
     const component = one.evidence?.component;
-    return [summaryOf(identify({ name, ...one }), { ...facts, component }), one.evidence];
+    const summary = summaryOf(identify({ name, ...one }), { ...facts, component });
+    if (one.affected === undefined) return [summary, one.evidence];
+    const { total, unit } = one.affected;
+    return [{ ...summary, affected: { total, unit } }, one.evidence];
   });
 }
 

@@ -1,16 +1,17 @@
 /**
- * The web worker of the report page. It receives an {@link Attempt}, posts progress messages, and
- * finally posts the result.
+ * The web worker of the report page. It receives a request, posts progress messages, and finally
+ * posts the result.
  */
-import type { Attempt, AttemptMessage } from '../../reports/model/attempt.ts';
+import type { Attempt, OperationReplay, SimulationMessage } from '../../reports/model/attempt.ts';
 import { attempt } from './attempt.ts';
+import { replayOperation } from './replay-operation.ts';
 
 /** Virtual time between two progress messages; µs. */
 const STEP_US = 1_000_000;
 
 const scope = globalThis as unknown as {
-  postMessage(message: AttemptMessage): void;
-  onmessage: (event: { readonly data: Attempt }) => void;
+  postMessage(message: SimulationMessage<unknown>): void;
+  onmessage: (event: { readonly data: Attempt | OperationReplay }) => void;
 };
 
 scope.onmessage = ({ data }) => {
@@ -20,7 +21,10 @@ scope.onmessage = ({ data }) => {
     reportedUs = nowUs;
     scope.postMessage({ reachedUs: nowUs });
   };
-  attempt(data, messageDrain(), reached).then(
+  const drain = messageDrain();
+  const running =
+    'operation' in data ? replayOperation(data, drain, reached) : attempt(data, drain, reached);
+  running.then(
     (result) => scope.postMessage({ result }),
     (error) => scope.postMessage({ error: String(error) }),
   );

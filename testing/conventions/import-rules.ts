@@ -94,6 +94,8 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       // Each check puts its own counters into words.
       '^checker/(?:counters|quota/breach-counts|recovery/downtime-words)\\.ts$',
       '^checker/rows/',
+      // The statements of a transfer follow from its value in the history.
+      '^cases/ledger/ledger-sql\\.ts$',
     ],
     mayKnow: [CHECKER, NEMESIS, CLUSTER],
   },

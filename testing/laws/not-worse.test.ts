@@ -87,7 +87,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
     fc.assert(property, RUNS);
   });
 
-  test('the headline says "cannot tell" if any figure is undecided and none has changed', () => {
+  test('the headline says "too few samples" if any figure is undecided and none has changed', () => {
     const property = fc.property(soaks(...ALL_KINDS), soaks(...ALL_KINDS), (x, y) => {
       const figures = [x, y].flatMap((soak) => compare(soak, soak.seeds).figures);
       const headline = describeComparison({ ...compare(x, x.seeds), figures });
@@ -110,7 +110,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
           saveNight(join(home, 'store'), nth + 1, results);
         }
         const { stderr } = await wavetankIn(home, 'report', '--no-open');
-        expect(stderr).toMatch(/trend: (worse|cannot tell).*downtime when TiKV was killed/);
+        expect(stderr).toMatch(/trend: (worse|too few samples).*downtime when TiKV was killed/);
       } finally {
         rmSync(home, { recursive: true });
       }

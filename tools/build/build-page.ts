@@ -51,7 +51,7 @@ export async function buildPage(
   );
   const inputs = [...Object.keys(bundle.metafile.inputs), ...embedded];
   const notices = closeSafe(licenceNotices(root, inputs), 'script');
-  return assemble(closeSafe(script, 'script'), closeSafe(style, 'style'), notices);
+  return assemble(name, closeSafe(script, 'script'), closeSafe(style, 'style'), notices);
 }
 
 /** A closing tag inside the text would end the element early: `\/` means the same to JS and CSS. */
@@ -61,9 +61,10 @@ function closeSafe(text: string, element: string): string {
 
 /**
  * The optional closing tags are omitted, because runs are appended to the index page. A module
- * script runs only after the whole page is parsed.
+ * script runs only after the whole page is parsed, unless it is `async`: the first screen of a run
+ * needs nothing that follows it. If the file is cut short before that, `#incomplete` says so.
  */
-function assemble(script: string, style: string, notices: string): string {
+function assemble(name: PageName, script: string, style: string, notices: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -72,16 +73,18 @@ function assemble(script: string, style: string, notices: string): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>%WAVETANK_TITLE%</title>
-<script type="text/plain" id="licences">
-This page includes third-party software under the following licences.
-${notices}</script>
 <style>${style}</style>
 </head>
 <body>
+<p id="incomplete">This file is cut short. <code>wavetank report</code> writes it again.</p>
 <div id="page"><noscript><pre>%WAVETANK_PLAIN%</pre></noscript></div>
 <script type="text/plain" id="data">%WAVETANK_DATA%</script>
+<script type="module"${name === 'report' ? ' async' : ''}>${script}</script>
+<script type="text/plain" id="operations">%WAVETANK_OPERATIONS%</script>
 <script type="text/plain" id="simulation">%WAVETANK_SIMULATION%</script>
-<script type="module">${script}</script>
+<script type="text/plain" id="licences">
+This page includes third-party software under the following licences.
+${notices}</script>
 `;
 }
 

@@ -113,7 +113,7 @@ function lostRows(written: Written): FaultyStatement | undefined {
   return {
     statement,
     rule: 'requests.rows-sent',
-    clause: say`acknowledged the INSERT of ${rows} into ${table.name} by ${written.operation}, but sent ${sent || 'none'} of them to the stores`,
+    clause: say`returned success for an INSERT of ${rows} into ${table.name} by ${written.operation}, but sent ${sent || 'none'} of them to the stores`,
     expected: `a prewrite of ${rows}`,
     observed: sent === 0 ? 'no row was prewritten' : `a prewrite of ${counted(sent, 'row')}`,
     keys: [],

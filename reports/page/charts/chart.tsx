@@ -21,9 +21,17 @@ interface ChartProps {
 export function Chart(props: ChartProps): JSX.Element {
   const { spec, view } = props;
   const marksUs = (spec.marks ?? []).flatMap(({ points }) => points.map(({ atUs }) => atUs));
+  const { fromUs, toUs } = useObserved(view.range);
+  // The view of the whole page has its buttons elsewhere.
+  const canReset = view.isCloseUp && (fromUs > view.whole.fromUs || toUs < view.whole.toUs);
   return (
     <div class="chart">
       <Legend {...props} />
+      {canReset && (
+        <button type="button" class="reset-zoom" onClick={() => view.show(view.whole)}>
+          Reset zoom
+        </button>
+      )}
       <TimeArea
         view={view}
         marksUs={marksUs}

@@ -3,11 +3,12 @@ import { count } from '../../../base/counted.ts';
 import {
   byWorsening,
   describeChange,
+  describeMatched,
   describeOthers,
-  describeResult,
   formatFigure,
   hasChanged,
   isUndecided,
+  MORE_SAMPLES,
 } from '../../comparison/comparison-words.ts';
 import type { ComparedFigure, FigureResult, ResultComparison } from '../../model/comparison.ts';
 import { Card } from '../parts/card.tsx';
@@ -33,8 +34,9 @@ export function OtherFigures({ figures, notes }: ResultComparison): JSX.Element 
     <Card id="figures" title="Figures without a clear change">
       {unchanged.length > 0 && tableOf(unchanged, 'figures with no clear difference')}
       {undecided.length > 0 && (
-        <details>
+        <details open={unchanged.length === 0}>
           <summary>{describeOthers(undecided, 'Not tested')}</summary>
+          <p class="soft">{MORE_SAMPLES}</p>
           {tableOf(undecided, 'figures that were not tested')}
         </details>
       )}
@@ -49,7 +51,7 @@ export function OtherFigures({ figures, notes }: ResultComparison): JSX.Element 
 function tableOf(figures: readonly ComparedFigure[], label: string): JSX.Element {
   return (
     <ScrollBox label={label}>
-      <Table columns={COLUMNS} rows={figures} />
+      <Table class="stack labelled" columns={COLUMNS} rows={figures} />
     </ScrollBox>
   );
 }
@@ -57,7 +59,11 @@ function tableOf(figures: readonly ComparedFigure[], label: string): JSX.Element
 const LOOKS: Partial<Record<FigureResult, string>> = { worse: 'invalid', better: 'valid' };
 
 const COLUMNS: Columns<ComparedFigure> = [
-  ['figure', 'figure', ({ name }) => name],
+  [
+    'figure',
+    'figure wide',
+    (figure) => [figure.name, <div class="soft">{describeMatched(figure)}</div>],
+  ],
   ['result', 'tight', resultOf],
   ['A', 'num tight', ({ a, unit }) => formatFigure(a, unit)],
   ['B', 'num tight', ({ b, unit }) => formatFigure(b, unit)],
@@ -70,7 +76,7 @@ const COLUMNS: Columns<ComparedFigure> = [
 ];
 
 function resultOf(figure: ComparedFigure): JSX.Element {
-  if (!hasChanged(figure)) return <span class="soft">{describeResult(figure)}</span>;
+  if (!hasChanged(figure)) return <span class="soft">{figure.result}</span>;
   return (
     <b class={LOOKS[figure.result]}>
       {describeChange(figure)} {figure.result}

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { ChainEntry, ChainExcerpt } from '../../../rules/evidence.ts';
+import { OperationLink } from '../operations/operation-link.tsx';
 import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 
@@ -19,8 +20,8 @@ const CHAIN_COLUMNS: Columns<ChainEntry> = [
 ];
 
 /** Entry 0 of each account is written by the loader. */
-function writerOf({ op, entry }: ChainEntry): string {
-  if (op !== undefined) return `transfer #${op}`;
+function writerOf({ op, entry }: ChainEntry): JSX.Element | string {
+  if (op !== undefined) return <OperationLink search={`transfer #${op}`} />;
   return entry === 0 ? 'the loader' : 'no transfer';
 }
 

@@ -6,6 +6,7 @@ import { ruledOut, whereToLook } from '../../summary/ruled-out.ts';
 import { COMPONENT_NAMES } from '../../text/evidence-text.ts';
 import { short } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
+import { OperationLink } from '../operations/operation-link.tsx';
 import { Card } from '../parts/card.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { colourOf } from './transaction-tag.tsx';
@@ -34,12 +35,20 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
     subRule !== undefined &&
       subRule !== report.headline?.violated && ['sub-rule', <code>{subRule}</code>],
   ];
-  const roles = transactions.map((name) => (
-    <li key={name}>
-      <span class={`tag ${colourOf(transactions, name)}`}>{name}</span>{' '}
-      {short(evidence.transactions?.find((one) => one.name === name)?.role ?? '')}
-    </li>
-  ));
+  const roles = transactions.map((name) => {
+    const {
+      role = '',
+      op,
+      startTs,
+    } = evidence.transactions?.find((one) => one.name === name) ?? {};
+    const search = op === undefined ? startTs && `start_ts ${startTs}` : `#${op}`;
+    return (
+      <li key={name}>
+        <span class={`tag ${colourOf(transactions, name)}`}>{name}</span> {short(role)}{' '}
+        {search ? <OperationLink search={search}>look up</OperationLink> : null}
+      </li>
+    );
+  });
   return (
     <Card id="finding" title={titleOf(evidence)}>
       {kind === 'suspect' && <p class="soft">Its link to the failure is not proven.</p>}

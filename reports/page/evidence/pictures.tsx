@@ -4,9 +4,9 @@ import { MemoryCloseUp } from '../memory/memory-close-up.tsx';
 import { Panics } from '../memory/panics.tsx';
 import type { Run } from '../open-run.ts';
 import { AccountEntries } from './account-entries.tsx';
+import { KeyOperations } from './key-operations.tsx';
 import { LastOutput } from './last-output.tsx';
 import { Leaders } from './leaders.tsx';
-import { Operations } from './operations.tsx';
 import { RowDifferences } from './row-differences.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
 import { ServerCard } from './server-card.tsx';
@@ -59,7 +59,7 @@ export function Pictures(run: Run): JSX.Element {
       {!isTraced && diagram}
       {output && <LastOutput lines={output} />}
       {first?.scene && <Leaders {...run} scene={first.scene} atUs={first.atUs} />}
-      {!sequence && !first?.scene && !culprit && !hasSteps && <Operations {...run} />}
+      {!sequence && !first?.scene && !culprit && !hasSteps && <KeyOperations {...run} />}
     </>
   );
 }

@@ -83,8 +83,13 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
 }
 
 function showAllButton({ showsAllEvents }: Run): JSX.Element {
+  const show = (): void => {
+    showsAllEvents.set(true);
+    // The button disappears, which would send the keyboard focus to the top of the page.
+    document.querySelector<HTMLElement>('#sequence [role=listbox]')?.focus({ preventScroll: true });
+  };
   return (
-    <button type="button" onClick={() => showsAllEvents.set(true)}>
+    <button type="button" onClick={show}>
       Show omitted events
     </button>
   );

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
-import { describeExtent, evidenceOfHarm } from '../../failures/describe.ts';
+import { counted } from '../../../base/counted.ts';
+import { describeHarm } from '../../../rules/harm.ts';
+import { describeAffected, evidenceOfHarm } from '../../failures/describe.ts';
 import type { FailureGroup, HarmSummary } from '../../model/failure-group.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 
@@ -10,14 +12,21 @@ interface HarmsProps {
   readonly links: Readonly<Record<string, string>>;
 }
 
-/** Some harms of a failure, each with a link to its seed unless that is the failure's first. */
+/** Some harms of a failure, each with links to its seeds and the size of its damage. */
 export function Harms({ failure, harms, links }: HarmsProps): JSX.Element {
   const items = harms.map((harm) => {
-    const link = harm.seed !== failure.seeds[0] && links[harm.seed ?? ''];
-    const extent = asSentence(describeExtent(harm));
+    const { seed, seeds = seed === undefined ? [] : [seed], count, affected } = harm;
+    const named = seeds.map((one, at) => [
+      at > 0 && ', ',
+      links[one] ? <a href={links[one]}>{one}</a> : one,
+    ]);
+    const others = count > seeds.length && ` and ${counted(count - seeds.length, 'other')}`;
     return (
       <li>
-        {link ? <a href={link}>{extent}</a> : extent}: {short(evidenceOfHarm(harm, failure))}
+        {asSentence(describeHarm(harm.harm, harm.isExpected))}
+        {seeds.length > 0 && [seeds.length === 1 ? ' in seed ' : ' in seeds ', named, others]}:{' '}
+        {short(evidenceOfHarm(harm, failure))}
+        {affected && `; ${describeAffected(affected)}${count > 1 ? ` in seed ${seed}` : ''}`}
       </li>
     );
   });

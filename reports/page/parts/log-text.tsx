@@ -17,7 +17,13 @@ export function LogText({ line }: { line: string }): JSX.Element {
     <span class="log-text">
       {level !== undefined && <b class={LEVEL_LOOKS[level] ?? 'soft'}>{level} </b>}
       {isRecoveredPanic(line) && <i class="soft">(cancellation) </i>}
-      {line.slice(prefix.length)}
+      {unescaped(line.slice(prefix.length))}
     </span>
   );
+}
+
+/** The log quotes a stack or a statement on one line. */
+export function unescaped(line: string): string {
+  const characters: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
+  return line.replace(/\\([nt"\\])/g, (_, char: string) => characters[char] ?? char);
 }

@@ -7,9 +7,14 @@ import { ShortText } from './short-text.tsx';
 import { type Shortcut, Shortcuts } from './shortcuts.tsx';
 import { IS_DARK, switchTheme } from './theme.ts';
 
+/** A link without an address is left out. */
+type ParentPage = readonly [name: string, href: string | undefined];
+
 export interface MastheadProps {
   /** What the page is about, after the product's name: `ledger`, `seed 7`. */
   readonly trail: readonly string[];
+  /** The pages that lead to this one, from the index down. */
+  readonly parents?: readonly ParentPage[];
   /** A comparison has none. */
   readonly verdict?: VerdictKind | 'running' | undefined;
   /** Replaces the name of the verdict. */
@@ -28,7 +33,7 @@ const LONG = 80;
 
 /** The top of a page: what was tested, its verdict and the reason. */
 export function Masthead(props: MastheadProps): JSX.Element {
-  const { trail, verdict, label, lead, headline, context, shortcuts } = props;
+  const { trail, parents = [], verdict, label, lead, headline, context, shortcuts } = props;
   const isDark = useObserved(IS_DARK);
   return (
     <header class="banner">
@@ -37,7 +42,9 @@ export function Masthead(props: MastheadProps): JSX.Element {
           <path d="M2 3v14h16V3M2 10c2.7-4 5.3-4 8 0s5.3 4 8 0" />
         </svg>
         <p>
-          <b>Wavetank</b> / {trail.join(' / ')}
+          <b>Wavetank</b> /{' '}
+          {parents.map(([name, href]) => href && [<a href={href}>{name}</a>, ' / '])}
+          {trail.join(', ')}
         </p>
         <Shortcuts
           shortcuts={[...shortcuts, ['t', 'Switch between light and dark', switchTheme]]}

@@ -13,6 +13,8 @@ interface ShellProps extends Omit<MastheadProps, 'shortcuts'> {
   readonly tabs: readonly (Tab | false)[];
   /** Keys of this page, in addition to those of all pages. */
   readonly shortcuts?: readonly Shortcut[];
+  /** The address of a tab, if it has more than the tab's id. */
+  addressOf?(tab: string): string;
   /** Beside the tabs. */
   readonly toolbar?: ComponentChildren;
   /** Above the content of every tab. */
@@ -47,7 +49,7 @@ export function Shell(props: ShellProps): JSX.Element {
     <>
       <Masthead {...props} shortcuts={keys} />
       <nav aria-label="Tabs">
-        <div class="tabs">{tabs.map((tab) => linkTo(tab, tab === current))}</div>
+        <div class="tabs">{tabs.map((tab) => linkTo(tab, tab === current, props.addressOf))}</div>
         {toolbar}
       </nav>
       <main>
@@ -62,14 +64,29 @@ export function Shell(props: ShellProps): JSX.Element {
   );
 }
 
-function linkTo({ id, label }: Tab, isCurrent: boolean): JSX.Element {
+function linkTo(
+  { id, label }: Tab,
+  isCurrent: boolean,
+  addressOf: ShellProps['addressOf'],
+): JSX.Element {
+  // The browser reads the address only after these events, if it opens the link in another tab.
+  const update = ({ currentTarget }: { currentTarget: HTMLAnchorElement }): void => {
+    if (addressOf) currentTarget.href = addressOf(id);
+  };
   const open = (event: MouseEvent): void => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     goTo(id);
   };
   return (
-    <a key={id} href={`#${id}`} aria-current={isCurrent ? 'page' : undefined} onClick={open}>
+    <a
+      key={id}
+      href={`#${id}`}
+      aria-current={isCurrent ? 'page' : undefined}
+      onClick={open}
+      onPointerDown={update}
+      onKeyDown={update}
+    >
       {label}
     </a>
   );

@@ -15,14 +15,22 @@ interface TableProps<Row> {
   readonly rowProps?: (row: Row) => { readonly class: string; readonly onClick?: () => void };
 }
 
-/** A table, with a header row if any column has a name. */
+/**
+ * A table, with a header row if any column has a name. On a phone, the class `stack` lets its cells
+ * flow, and `labelled` then puts the name of its column before each.
+ */
 export function Table<Row>(props: TableProps<Row>): JSX.Element {
   const { caption, columns, rows, rowProps, ...rest } = props;
   const shown = columns.filter((column) => column !== false);
   const head = shown.map(([name, look]) =>
     name === '' ? <td /> : <th class={look.includes('num') ? 'num' : ''}>{name}</th>,
   );
-  const cellsOf = (row: Row) => shown.map(([, look, cell]) => <td class={look}>{cell(row)}</td>);
+  const cellsOf = (row: Row) =>
+    shown.map(([name, look, cell]) => (
+      <td class={look} data-label={name}>
+        {cell(row)}
+      </td>
+    ));
   return (
     <table {...rest}>
       {caption && <caption>{caption}</caption>}

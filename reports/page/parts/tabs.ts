@@ -24,6 +24,9 @@ export const DESTINATION = new Observable<Destination | undefined>(undefined);
 /** Id of the open tab. */
 export const CURRENT_TAB = new Observable('');
 
+/** What the tab Operations looks up. It is part of the address, so that a link can set it. */
+export const SEARCH = new Observable('');
+
 /** Opens a tab or a section, and adds it to the browser's history. */
 export function goTo(id: string, focus?: string): void {
   if (location.hash !== `#${id}`) history.pushState(null, '', `#${id}`);

@@ -1,14 +1,12 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { counted } from '../../../base/counted.ts';
-import { clock, clockMs, span } from '../../../base/virtual-time.ts';
+import { clockMs, span } from '../../../base/virtual-time.ts';
 import { endOf } from '../../drawing/sequence-rows.ts';
 import type { Moment } from '../../html/moment-link.ts';
-import { faultInWords } from '../../wording/fault-words.ts';
-import { describeSides } from '../../wording/plan-outcome.ts';
 import { EventDetails } from '../evidence/event-details.tsx';
 import { RowStates } from '../evidence/row-states.tsx';
 import { describeAction } from '../memory/actions.tsx';
 import { type Run, rowAt } from '../open-run.ts';
+import { FaultLines } from '../parts/fault-lines.tsx';
 import { LogText } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -51,6 +49,9 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
   const actions = (report.memory?.actions ?? [])
     .filter((one) => one.atUs === atUs)
     .map((one) => <p>{describeAction(one)}</p>);
+  const active = report.faults.filter(
+    (one) => one.tookEffect && one.atUs <= atUs && atUs <= one.untilUs,
+  );
   const lines = log.logs.filter((line) => isRecent(line.atUs)).slice(-RECENT_LINES);
   const logged = lines.map(({ atUs, node, line }) => (
     <p class="excerpt">
@@ -68,35 +69,11 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
         <RowStates {...report.retraced} atUs={atUs} keys={report.headline?.evidence?.keys ?? []} />
       )}
       {actions.length > 0 && part('Quota actions', actions)}
-      {part('Active faults', activeFaults(run, atUs))}
+      {part('Active faults', <FaultLines faults={active} />)}
       {logged.length > 0 && part('Latest log lines', logged)}
       <p class="footnote">{positionOf(run, atUs)}</p>
     </>
   );
-}
-
-/** Dozens of fault points can be on at once, so they are folded. */
-function activeFaults({ report }: Run, atUs: number): ComponentChildren {
-  const active = report.faults.filter(
-    (one) => one.tookEffect && one.atUs <= atUs && atUs <= one.untilUs,
-  );
-  if (active.length === 0) return <p class="soft">none</p>;
-  const line = (one: (typeof active)[number]): JSX.Element => (
-    <p>
-      {faultInWords(one)} {describeSides(one)}{' '}
-      <span class="soft">{`${clock(one.atUs)} to ${clock(one.untilUs)}`}</span>
-    </p>
-  );
-  const points = active.filter(({ fault }) => fault === 'point');
-  return [
-    active.filter(({ fault }) => fault !== 'point').map(line),
-    points.length > 0 && (
-      <details>
-        <summary>{counted(points.length, 'fault point')}</summary>
-        {points.map(line)}
-      </details>
-    ),
-  ];
 }
 
 function part(title: string, content: ComponentChildren): JSX.Element {

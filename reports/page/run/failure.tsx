@@ -10,6 +10,7 @@ import { EvidenceCard } from '../evidence/evidence-card.tsx';
 import { Pictures } from '../evidence/pictures.tsx';
 import { Statements } from '../evidence/statements.tsx';
 import type { Run } from '../open-run.ts';
+import { Affected } from '../operations/affected.tsx';
 import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
@@ -42,6 +43,7 @@ export function Failure(run: Run): JSX.Element {
         <FirstSeen {...run} />
         <Repeat {...run} />
       </div>
+      <Affected {...run} />
       <Notes {...run} />
       {leadsWithFindings(report) && <Findings {...run} />}
       <Workspace run={run} tab="summary" aside={<EvidenceCard {...run} />}>

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
-import { examinedBy, hasPassed } from '../../summary/check-counts.ts';
+import { hasPassed } from '../../summary/check-counts.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
 import type { Run } from '../open-run.ts';
@@ -22,15 +22,23 @@ export function Money(run: Run & { ledger: LedgerProgress }): JSX.Element {
   );
 }
 
-function moneyResult({ report: { summary, checks } }: Run): string {
+function moneyResult({
+  report: { summary, checks },
+  ledger,
+}: Run & { ledger: LedgerProgress }): string {
   const { ok, failed } = summary.verifications;
   const acknowledged = checks.find(({ name }) => name === 'ledger.acked-present');
-  const found = acknowledged && hasPassed(acknowledged) ? examinedBy(acknowledged) : '';
+  const isComplete = acknowledged !== undefined && hasPassed(acknowledged);
+  // The check also examines the transfers that an aged ledger starts with.
+  const transfers = ledger.transfers.at(-1) ?? 0;
+  const loaded = (acknowledged?.examined ?? 0) - transfers;
   const unknown = summary.coverage?.unknownCommits ?? 0;
   const sentences = [
     `The balances summed to 0 in ${counted(ok, 'verification')}`,
     failed > 0 && `; ${count(failed)} more ended with an error and returned no total`,
-    found === '' ? '.' : `. The final read found ${found}, none lost.`,
+    isComplete && `. The final read found the ${counted(transfers, 'committed transfer')}`,
+    isComplete && loaded > 0 && ` and the ${count(loaded)} that were loaded before the run`,
+    isComplete ? ', none lost.' : '.',
     unknown > 0 && ` ${counted(unknown, 'commit')} had an unknown outcome.`,
   ];
   return sentences.filter(Boolean).join('');

@@ -5,10 +5,11 @@ import { clockMs } from '../../../base/virtual-time.ts';
 import { describeLogExtent } from '../../html/log-extent.ts';
 import type { LogLine } from '../../model/run-report.ts';
 import { isRecoveredPanic, RECOVERED_PANIC } from '../../wording/recovered-panic.ts';
-import { hasWords } from '../../wording/wording.ts';
+import { searchFor } from '../../wording/search.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
-import { LogText } from '../parts/log-text.tsx';
+import { FileLink } from '../parts/file-link.tsx';
+import { LogText, unescaped } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -27,8 +28,10 @@ export function Logs(run: Run): JSX.Element {
   const nodes = useMemo(() => [...new Set(logs.map((line) => line.node))].sort(), [logs]);
   const found = useMemo(() => {
     const own = logs.filter((line) => node === '' || line.node === node);
-    return own.filter((line) => hasWords(`${line.node} ${line.line}`, words));
+    const matches = searchFor(words);
+    return own.filter((one) => matches(`${clockMs(one.atUs)} ${one.node} ${unescaped(one.line)}`));
   }, [logs, node, words]);
+  const files = run.files?.logs ?? [];
   const tools = (
     <>
       <select aria-label="Node" onChange={(event) => setNode(event.currentTarget.value)}>
@@ -42,17 +45,27 @@ export function Logs(run: Run): JSX.Element {
   );
   return (
     <Card id="logs" title="Logs" tools={tools}>
-      <Lines {...run} lines={found} />
+      <Lines {...run} lines={found} isSearched={words.trim() !== ''} />
       <p class="footnote">
         {found.length < logs.length && `${count(found.length)} of `}
         {describeLogExtent(run.log, run.report.firstViolation)}{' '}
+        {files.length > 0 && [
+          'The whole logs: ',
+          files.map((path) => [<FileLink path={path} />, ' ']),
+        ]}
         {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
       </p>
     </Card>
   );
 }
 
-function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JSX.Element {
+interface LinesProps extends Run {
+  readonly lines: readonly LogLine[];
+  /** A match can be anywhere in its line, so such lines are shown whole. */
+  readonly isSearched: boolean;
+}
+
+function Lines({ report, view, lines, isSearched }: LinesProps): JSX.Element {
   const atUs = useObserved(view.cursor)?.atUs ?? -1;
   const current = lines.findLastIndex((line) => line.atUs <= atUs);
   // Lines with the same time as the current one must stay reachable, however many there are.
@@ -84,14 +97,23 @@ function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JS
       </div>,
     );
   }
+  const turnTo = ({ atUs: us }: LogLine, { currentTarget }: MouseEvent): void => {
+    // The button moves to the other end of the new lines, and would take the focus along.
+    (currentTarget as HTMLElement).closest<HTMLElement>('.log')?.focus();
+    view.moveTo(us);
+  };
   const more = (line: LogLine | undefined, label: string) =>
     line && (
-      <button type="button" class="more" onClick={() => view.moveTo(line.atUs)}>
+      <button type="button" class="more" onClick={(event) => turnTo(line, event)}>
         {label}
       </button>
     );
   return (
-    <ScrollBox label="Log lines" class="log" follows={lines[current]}>
+    <ScrollBox
+      label="Log lines"
+      class={isSearched ? 'log searched' : 'log'}
+      follows={lines[current]}
+    >
       {more(lines[from - 1], counted(from, 'earlier line'))}
       {rows}
       {more(lines[until], counted(lines.length - until, 'later line'))}

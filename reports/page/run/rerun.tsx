@@ -4,15 +4,15 @@
  */
 
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { clock, clockMs } from '../../../base/virtual-time.ts';
 import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
 import type { PageData } from '../../drawing/page-data.ts';
-import type { Attempt, AttemptMessage, AttemptResult } from '../../model/attempt.ts';
+import type { Attempt, AttemptResult } from '../../model/attempt.ts';
 import { signed } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
-import { unpack } from '../parts/mount.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
+import { useSimulation } from '../parts/use-simulation.ts';
 
 interface Outcome {
   readonly without: readonly number[];
@@ -22,11 +22,15 @@ interface Outcome {
 export function Rerun({ report }: PageData): JSX.Element | null {
   const { options, plan, summary } = report;
   const [without, setWithout] = useState<readonly number[]>([]);
-  const { reachedUs, outcomes, error, start, stop } = useSimulation();
-  if (options === undefined || plan.length === 0) return null;
+  const [outcomes, setOutcomes] = useState<readonly Outcome[]>([]);
+  const { reachedUs, error, start, stop } = useSimulation<Attempt, AttemptResult>();
+  if (options === undefined || summary.verdict === 'valid' || plan.length === 0) return null;
   const untilUs = Math.round(summary.simulatedSeconds * 1e6);
   const running = reachedUs !== undefined;
-  const run = () => start({ options: options as object, without, untilUs });
+  const run = () =>
+    start({ options, without, untilUs }, (result) =>
+      setOutcomes((before) => [...before, { without, result }]),
+    );
   const tools = (
     <>
       <button type="button" onClick={running ? stop : run}>
@@ -77,50 +81,4 @@ function resultOf({ without, result }: Outcome, names: string[], hash: string): 
 function nameOf({ fault, target, parameters, atUs }: PlannedFault): string {
   const { scheduler = target } = parameters;
   return `${fault} ${scheduler} at ${clock(atUs)}`;
-}
-
-/** Progress of the simulation in the page, and the outcomes so far. */
-function useSimulation() {
-  const [reachedUs, setReachedUs] = useState<number | undefined>(undefined);
-  const [outcomes, setOutcomes] = useState<readonly Outcome[]>([]);
-  const [error, setError] = useState('');
-  const worker = useRef<Worker | undefined>(undefined);
-  const stop = (): void => {
-    worker.current?.terminate();
-    worker.current = undefined;
-    setReachedUs(undefined);
-  };
-  useEffect(() => stop, []);
-  const start = async (attempt: Attempt): Promise<void> => {
-    const { without } = attempt;
-    const onMessage = (message: AttemptMessage): void => {
-      if ('reachedUs' in message) {
-        setReachedUs(message.reachedUs);
-        return;
-      }
-      if ('error' in message) setError(message.error);
-      else setOutcomes((before) => [...before, { without, result: message.result }]);
-      stop();
-    };
-    setError('');
-    setReachedUs(0);
-    try {
-      worker.current = await startWorker(onMessage);
-      worker.current.postMessage(attempt);
-    } catch (thrown) {
-      onMessage({ error: String(thrown) });
-    }
-  };
-  return { reachedUs, outcomes, error, start, stop };
-}
-
-/** Starts the embedded simulator in a web worker. */
-async function startWorker(onMessage: (message: AttemptMessage) => void): Promise<Worker> {
-  const script = (await unpack('simulation')) as string;
-  const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
-  const worker = new Worker(url);
-  URL.revokeObjectURL(url);
-  worker.onmessage = ({ data }: MessageEvent<AttemptMessage>) => onMessage(data);
-  worker.onerror = (event) => onMessage({ error: event.message });
-  return worker;
 }

@@ -10,7 +10,7 @@ import type { Run } from '../open-run.ts';
 import type { MastheadProps } from '../parts/masthead.tsx';
 
 /** The top of a run's page: the verdict, the worst harm, its cause, and what was tested. */
-export function mastheadOf({ report }: Run): Omit<MastheadProps, 'shortcuts'> {
+export function mastheadOf({ report, files }: Run): Omit<MastheadProps, 'shortcuts'> {
   const { summary, headline } = report;
   const { verdict, sentence, isFinding } = standingOf(report);
   const { harms, relation } = leadOfRun(summary);
@@ -21,7 +21,11 @@ export function mastheadOf({ report }: Run): Omit<MastheadProps, 'shortcuts'> {
   const stated = relation ? `${relation}: ${own}` : own;
   const worse = harms.map((one) => (isHarmOnTile ? one.sentence : `${one.harm}: ${one.sentence}`));
   const { base } = summary;
-  const top = { trail: [summary.case, `seed ${summary.seed}`], verdict };
+  const parents = [
+    ['all results', files?.index],
+    ['soak', files?.soak],
+  ] as const;
+  const top = { trail: [summary.case, `seed ${summary.seed}`], parents, verdict };
   const evidence = [
     isSymptomUnsaid && line(`symptom: ${symptom}`),
     suspect !== undefined && line(`suspect: ${suspect}`),

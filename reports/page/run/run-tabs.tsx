@@ -3,6 +3,7 @@ import { standingOf } from '../../summary/standing.ts';
 import { CoverageMatrix } from '../findings/coverage-matrix.tsx';
 import { hasMemorySection, Memory } from '../memory/memory.tsx';
 import type { Run } from '../open-run.ts';
+import { Operations } from '../operations/operations.tsx';
 import type { Tab } from '../parts/tabs.ts';
 import { Checks } from './checks.tsx';
 import { Details } from './details.tsx';
@@ -61,6 +62,7 @@ export function tabsOf(run: Run): (Tab | false)[] {
     },
     memoryTab(run),
     clusterTab(run, isFailure),
+    { id: 'operations', label: 'Operations', draw: () => <Operations {...run} /> },
     log.logs.length > 0 && { id: 'logs', label: 'Logs', draw: () => <Logs {...run} /> },
     { id: 'checks', label: 'Checks', draw: () => <Checks {...run} hasRows={!isFailure} /> },
     {

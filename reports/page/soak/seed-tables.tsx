@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { PageCase, PageSeed, RunningSeed, SoakPageData } from '../../model/soak-page.ts';
-import { hasWords } from '../../wording/wording.ts';
+import { searchFor } from '../../wording/search.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
@@ -39,22 +39,24 @@ const CASE_COLUMNS: Columns<PageCase> = [
 export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Element {
   const [verdict, setVerdict] = useState<PageSeed['verdict'] | undefined>(undefined);
   const [words, setWords] = useState('');
+  const matches = searchFor(words);
   const matching = finished.filter(
     ({ report: _, ...seed }) =>
-      seed.verdict === (verdict ?? seed.verdict) && hasWords(Object.values(seed).join(' '), words),
+      seed.verdict === (verdict ?? seed.verdict) &&
+      matches(`seed ${Object.values(seed).join(' ')}`),
   );
   const shown = useObserved(IS_PRINTING) ? matching : matching.slice(0, ROWS_SHOWN);
   const tools = (
     <>
       <VerdictFilter results={finished} chosen={verdict} onChoose={setVerdict} />
-      <SearchField things="seeds" examples="seed, case, nemesis, …" onSearch={setWords} />
+      <SearchField things="seeds" examples="seed, harm, rule, nemesis, …" onSearch={setWords} />
     </>
   );
   const hint = `${count(shown.length)} of ${count(finished.length + seedsOmitted)} shown`;
   return (
     <Card id="finished" title="Seeds" hint={hint} tools={tools}>
       <ScrollBox label="Finished seeds">
-        <Table class="stack" columns={SEED_COLUMNS} rows={shown} />
+        <Table class="stack labelled" columns={SEED_COLUMNS} rows={shown} />
       </ScrollBox>
       {seedsOmitted > 0 && (
         <p class="soft">
@@ -73,7 +75,11 @@ const SEED_COLUMNS: Columns<PageSeed> = [
   [
     'cause and nemeses',
     'wide',
-    ({ cause, nemeses }) => [cause, <div class="soft">{nemeses || 'no nemesis'}</div>],
+    ({ cause, harms, nemeses }) => [
+      harms && <div class="invalid">{harms}</div>,
+      cause,
+      <div class="soft">{nemeses || 'no nemesis'}</div>,
+    ],
   ],
 ];
 

@@ -1,11 +1,12 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import { describeHarm } from '../../../rules/harm.ts';
-import { leadingHarms } from '../../failures/describe.ts';
+import { describeExtent, leadingHarms } from '../../failures/describe.ts';
 import type { FailureGroup } from '../../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak } from '../../model/store-index.ts';
 import { type LatestResults, titleOf } from '../../store-index/latest.ts';
 import { lastValidNight, type NightGrid } from '../../store-index/night-grid.ts';
+import type { OpenHarm } from '../../store-index/open-harm.ts';
 import { formatDay, formatMinute } from '../../wording/dates.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
@@ -33,6 +34,19 @@ export function contextOf({ verdict, since, failures }: LatestResults, grid: Nig
     valid && `The last valid night was ${formatDay(valid.startedAt)}${at(valid.commit)}.`;
   const first = commit ? `at commit ${commit.slice(0, 8)}` : `on ${formatMinute(since)}`;
   return `First seen ${first}. ${before ?? ''}`;
+}
+
+/** A harm of an earlier night, which the last night does not rule out. */
+export function EarlierHarm({ harm, result }: OpenHarm): JSX.Element {
+  const isSoak = 'seeds' in result;
+  const link = isSoak ? (result.links[harm.seed ?? ''] ?? result.summary) : result.report;
+  const what = `${asSentence(describeExtent(harm))} on ${formatDay(result.startedAt)}`;
+  return (
+    <p id="earlier-harm" class="symptom">
+      <b class="invalid">Not tested again:</b> <a href={link || result.folder}>{what}</a>.{' '}
+      {asSentence(short(harm.cause))}.
+    </p>
+  );
 }
 
 /** Each failure of the last night once, and its other results that did not pass. */

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { IndexedRun, IndexedSoak } from '../../model/store-index.ts';
-import type { GridNight, NightGrid } from '../../store-index/night-grid.ts';
+import type { GridNight, GridRow, NightGrid } from '../../store-index/night-grid.ts';
 import { formatDay, formatMinute } from '../../wording/dates.ts';
 import { VERDICT_SIGN } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
@@ -9,19 +9,28 @@ import { ScrollBox } from '../parts/scroll-box.tsx';
 /** A row for each job and a column for each night. A cell leads to the page of its result. */
 export function Nights({ nights, rows }: NightGrid): JSX.Element {
   const days = new Set([nights[0], nights.at(-1)].map((one) => one && formatDay(one.startedAt)));
-  const lines = rows.map(({ job, tested, cells }) => (
+  const lines = rows.map((row) => (
     <tr>
       <th scope="row">
-        {job}
-        <div class="soft">{tested}</div>
+        {row.job}
+        {targetsOf(row).map((text) => (
+          <div class="soft">{text}</div>
+        ))}
       </th>
-      {cells.map((result) => (
-        <td>{result && cellOf(result, job)}</td>
+      {row.cells.map((result, at) => (
+        <td class={row.changes.includes(at) ? 'changed' : ''}>
+          {result && cellOf(result, row.job)}
+        </td>
       ))}
     </tr>
   ));
+  const change = rows.some(({ changes }) => changes.length > 0) ? ', | the target changed' : '';
   return (
-    <Card id="nights" title={[...days].join(' to ')} hint="✓ valid, ✗ invalid, ? unknown">
+    <Card
+      id="nights"
+      title={[...days].join(' to ')}
+      hint={`✓ valid, ✗ invalid, ? unknown${change}`}
+    >
       <ScrollBox label="Verdicts by night">
         <table class="night-grid">
           <thead>
@@ -37,6 +46,17 @@ export function Nights({ nights, rows }: NightGrid): JSX.Element {
   );
 }
 
+/** The latest target, and the one before it. The label of each cell has its own. */
+function targetsOf({ tested, changes, cells }: GridRow): string[] {
+  const at = changes.at(-1) ?? -1;
+  const [changed, before] = [cells[at], cells.slice(0, at).findLast((one) => one?.tested)];
+  if (changed === undefined || before === undefined) return [tested];
+  return [
+    `since ${formatDay(changed.startedAt)}: ${tested}`,
+    `on ${formatDay(before.startedAt)}: ${before.tested}`,
+  ];
+}
+
 function headingOf({ startedAt, commit }: GridNight): JSX.Element {
   return (
     <th scope="col" title={`${formatMinute(startedAt)} ${commit}`}>
@@ -46,11 +66,16 @@ function headingOf({ startedAt, commit }: GridNight): JSX.Element {
 }
 
 function cellOf(result: IndexedRun | IndexedSoak, job: string): JSX.Element {
-  const { verdict, startedAt, folder } = result;
+  const { verdict, startedAt, folder, tested } = result;
   const label = `${job}, ${formatDay(startedAt)}: ${verdict}`;
   const link = ('seeds' in result ? result.summary : result.report) || folder;
   return (
-    <a class={`cell ${verdict}`} href={link} title={label} aria-label={label}>
+    <a
+      class={`cell ${verdict}`}
+      href={link}
+      title={tested ? `${label} on ${tested}` : label}
+      aria-label={label}
+    >
       {VERDICT_SIGN[verdict]}
     </a>
   );

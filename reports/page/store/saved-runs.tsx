@@ -8,7 +8,8 @@ import { describeHarm } from '../../../rules/harm.ts';
 import type { StorePageData } from '../../drawing/page-data.ts';
 import type { IndexedRun } from '../../model/store-index.ts';
 import { type Cause, causesOf, type FailedRuns } from '../../store-index/causes.ts';
-import { hasWords, short } from '../../wording/wording.ts';
+import { searchFor } from '../../wording/search.ts';
+import { short } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -25,7 +26,7 @@ export function Causes({ runs, soaks }: StorePageData): JSX.Element {
       hint={`${count(causes.length)} distinct, of all nights`}
     >
       <ScrollBox label="Failures by cause">
-        <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
+        <Table class="stack labelled" columns={CAUSE_COLUMNS} rows={causes} />
       </ScrollBox>
     </Card>
   );
@@ -34,12 +35,15 @@ export function Causes({ runs, soaks }: StorePageData): JSX.Element {
 export function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
   const [verdict, setVerdict] = useState<VerdictKind | undefined>(undefined);
   const [words, setWords] = useState('');
-  const shown = runs.filter((run) => matches(run, verdict, words));
+  const matches = searchFor(words);
+  const shown = runs.filter(
+    (run) => run.verdict === (verdict ?? run.verdict) && matches(textOf(run)),
+  );
   const unsaved = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, 0);
   const tools = (
     <>
       <VerdictFilter results={runs} chosen={verdict} onChoose={setVerdict} />
-      <SearchField things="runs" examples="seed, nemesis, cause, …" onSearch={setWords} />
+      <SearchField things="runs" examples="seed, harm, rule, nemesis, …" onSearch={setWords} />
       <span class="soft">{count(shown.length)} shown</span>
     </>
   );
@@ -49,19 +53,20 @@ export function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
         <p class="soft">Soaks counted {counted(unsaved, 'more run')} without saving them.</p>
       )}
       <ScrollBox label="Saved runs">
-        <Table id="runs" class="stack" columns={RUN_COLUMNS} rows={shown} />
+        <Table id="runs" class="stack labelled" columns={RUN_COLUMNS} rows={shown} />
       </ScrollBox>
       {runsOmitted > 0 && <p class="soft">{count(runsOmitted)} older runs are not on this page.</p>}
     </Card>
   );
 }
 
-function matches(run: IndexedRun, verdict: VerdictKind | undefined, words: string): boolean {
-  if (verdict !== undefined && run.verdict !== verdict) return false;
-  const { seed, configuration, cause, name, soak } = run;
-  return hasWords(
-    `${seed} ${run.case} ${run.tested ?? ''} ${configuration} ${cause} ${name} ${soak}`,
-    words,
+/** All that its row shows, and the harms and rules of its violations. */
+function textOf(run: IndexedRun): string {
+  const { verdict, seed, tested, configuration, cause, name, soak, violations = [] } = run;
+  const harms = violations.map(({ harm, rule }) => `${harm ? describeHarm(harm) : ''} ${rule}`);
+  const place = [formatTime(run.startedAt), name, soak && `soak ${soak}`];
+  return [verdict, `seed ${seed}`, run.case, tested, configuration, cause, ...place, ...harms].join(
+    ' ',
   );
 }
 

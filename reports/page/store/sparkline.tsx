@@ -1,10 +1,13 @@
 import type { JSX } from 'preact';
 import { formatFigure } from '../../comparison/comparison-words.ts';
 import type { IndexedSoak, TrendFigure, TrendNight } from '../../model/store-index.ts';
+import { formatDay } from '../../wording/dates.ts';
 
 const WIDTH = 260;
 const HEIGHT = 52;
 const MARGIN = 6;
+/** Of a line of labels, above and below the plot. */
+const LABEL = 12;
 
 interface SparklineProps {
   readonly figure: TrendFigure;
@@ -31,11 +34,23 @@ export function Sparkline({ figure, nights, soaks }: SparklineProps): JSX.Elemen
     const text = formatFigure(value, unit) + (invalid.includes(night.name) ? ' (invalid)' : '');
     return { x: (at + 0.5) * step, y, night, isWorse, text };
   });
+  const [first, last] = [nights[0], nights.at(-1)].map((one) => one && formatDay(one.startedAt));
   const label = `${name} on each night: ${points.map(({ text }) => text).join(', ')}`;
   return (
-    <svg class="sparkline" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label={label}>
+    <svg
+      class="sparkline"
+      viewBox={`0 ${-LABEL} ${WIDTH} ${HEIGHT + 2 * LABEL}`}
+      role="img"
+      aria-label={label}
+    >
       {bands}
       <line x1={0} x2={WIDTH} y1={HEIGHT - MARGIN} y2={HEIGHT - MARGIN} />
+      <line x1={0} x2={WIDTH} y1={MARGIN} y2={MARGIN} stroke-dasharray="3" />
+      <text y={-1}>{formatFigure(most, unit)}</text>
+      <text y={HEIGHT + MARGIN}>{first}</text>
+      <text x={WIDTH} y={HEIGHT + MARGIN} text-anchor="end">
+        {last}
+      </text>
       <polyline points={points.map(({ x, y }) => `${x},${y}`).join(' ')} />
       {points.map(({ x, y, night, isWorse, text }) => (
         <g key={night.name} transform={`translate(${x},${y})`}>

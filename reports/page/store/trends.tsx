@@ -1,16 +1,28 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { byWorsening, formatFigure } from '../../comparison/comparison-words.ts';
+import {
+  byWorsening,
+  describeMatched,
+  formatFigure,
+  MORE_SAMPLES,
+} from '../../comparison/comparison-words.ts';
 import {
   describeOtherFigures,
   describeTrend,
   describeWorseFigure,
 } from '../../comparison/trend-words.ts';
-import type { IndexedSoak, NightlyTrend, TrendNight } from '../../model/store-index.ts';
+import type {
+  IndexedSoak,
+  NightlyTrend,
+  TrendFigure,
+  TrendNight,
+} from '../../model/store-index.ts';
 import { jobOf } from '../../store-index/night-grid.ts';
 import { formatDay } from '../../wording/dates.ts';
 import { asSentence } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { type Columns, Table } from '../parts/table.tsx';
 import { Tile } from '../parts/tiles.tsx';
 import { describeNight, Sparkline } from './sparkline.tsx';
 
@@ -49,11 +61,12 @@ export function ChangedFigures(
   });
   changes.sort((a, b) => byWorsening(a.figure, b.figure));
   const tiles = changes.slice(0, CHANGES_SHOWN).map(({ figure, trend, title }) => {
-    const { name, a, b, unit, since } = figure;
+    const { name, a, b, unit, since = figure.against } = figure;
     const series = trend.figures.find((one) => one.name === name);
     return (
       <Tile label={asSentence(name)} value={formatFigure(b, unit)} verdict="invalid">
         clearly worse than {formatFigure(a, unit)} {since ? `on ${formatDay(since)}` : 'before'}
+        <p>{describeMatched(figure)}</p>
         <p>{title}</p>
         {series && <Sparkline figure={series} nights={trend.nights} soaks={soaks} />}
       </Tile>
@@ -110,6 +123,7 @@ function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak
     <Card title={asSentence(title)} hint={counted(nights.length, 'night')}>
       <p class="soft">From {extent.join(' to ')}</p>
       {last && !last.worse && <p>The last night: {describeTrend([trend], [last.name])}.</p>}
+      {(last?.undecided?.length ?? 0) > 0 && <p class="soft">{MORE_SAMPLES}</p>}
       {marked.map(({ night, link, figures: worse }) => (
         <p class="worse-night">
           <b class="invalid">▲ worse</b> on <a href={link}>{describeNight(night)}</a>:{' '}
@@ -117,6 +131,22 @@ function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak
         </p>
       ))}
       <div class="small-charts">{charts}</div>
+      <details>
+        <summary>Values by night</summary>
+        <ScrollBox label={`Values by night of ${title}`}>
+          <Table columns={valueColumns(nights)} rows={sorted} />
+        </ScrollBox>
+      </details>
     </Card>
   );
+}
+
+/** The latest night comes first, so that a phone shows it without scrolling. */
+function valueColumns(nights: readonly TrendNight[]): Columns<TrendFigure> {
+  const ofNights: Columns<TrendFigure> = nights.map(({ startedAt }, at) => [
+    formatDay(startedAt),
+    'num tight',
+    ({ values, unit }) => formatFigure(values[at] ?? undefined, unit),
+  ]);
+  return [['figure', 'figure', ({ name }) => name], ...ofNights.toReversed()];
 }

@@ -10,13 +10,17 @@ export class View {
   readonly range: Observable<TimeWindow>;
   /** Time under the pointer. Only charts follow it, so that text does not move while it is read. */
   readonly hoverUs = new Observable<number | undefined>(undefined);
+  readonly cursor: Observable<Moment | undefined>;
+  readonly isCloseUp: boolean;
 
   /** @param cursor that of another view, for a close-up with its own time range */
   constructor(
     readonly whole: TimeWindow,
-    readonly cursor = new Observable<Moment | undefined>(undefined),
+    cursor?: Observable<Moment | undefined>,
   ) {
     this.range = new Observable(whole);
+    this.cursor = cursor ?? new Observable<Moment | undefined>(undefined);
+    this.isCloseUp = cursor !== undefined;
   }
 
   /** Shows a time range, clamped to the run. */

@@ -74,7 +74,7 @@ function totalsOf(dimensions: string): DimensionTotals {
   return totals;
 }
 
-test('the result of a soak names the dimensions that never ran', () => {
+test('the result of a soak names the dimensions that never completed', () => {
   const plan = { case: 'all', swarm: SWARM, checkDeterminism: false };
   const idle = neverRan(dimensionsOfSoak(plan, totalsOf('prepared,add-index')));
   expect(idle).toEqual(expect.arrayContaining(['savepoint', 'cancel-job', 'partitions']));

@@ -16,6 +16,8 @@ export interface NightStanding {
   readonly undecided: readonly ComparedFigure[];
   /** The number of all other figures. */
   readonly notWorse: number;
+  /** All figures as compared with the night just before. */
+  readonly recent: readonly ComparedFigure[];
   /** The comparison that shows the step, or else the drift. */
   readonly evidence: ResultComparison;
 }
@@ -49,6 +51,7 @@ export function standingOf(
     drift,
     undecided,
     notWorse: distinct(others).length - undecided.length,
+    recent: recent.figures,
     evidence: step.length === 0 && distant ? distant : recent,
   };
 }

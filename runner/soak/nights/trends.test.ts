@@ -56,17 +56,15 @@ test('soaks of another case have a trend of their own', () => {
 
 test('the overview of a night ends with one line about the trend', async () => {
   night(1, {}, 2);
-  expect(await lastLine()).toBe(
-    'trend: cannot tell: no earlier night has figures of the same set-up',
-  );
+  expect(await lastLine()).toBe('trend: no earlier night has figures of the same set-up');
   night(2);
-  expect(await lastLine()).toBe('trend: cannot tell for 7 figures');
+  expect(await lastLine()).toBe('trend: too few samples to compare 7 figures');
   rmSync(join(out, 'soak/ledger-1'), { recursive: true });
   night(3);
   expect(await lastLine()).toBe('trend: no figure is clearly worse than on the nights before');
   night(4, { downtime: 2 });
   expect(await lastLine()).toMatch(
-    /^trend: worse than the nights before: downtime when TiKV was killed, 1\d\S* s → \d\d\S* s in ledger-4$/,
+    /^trend: worse than the nights before: downtime when TiKV was killed, 1\d\S* s on 2026-11-03 → \d\d\S* s in ledger-4$/,
   );
 });
 
@@ -91,8 +89,8 @@ test('panics that rise in soaks of one seed are named beside decided figures', a
     saveNight(out, day, seeds);
     if (panicked === 0) continue;
     expect(await lastLine()).toBe(
-      'trend: cannot tell for 10 figures, such as quota breaches that panicked, 0 % → 82.8 % ' +
-        `in ledger-${day}; 7 are not clearly worse`,
+      'trend: too few samples to compare 10 figures, such as quota breaches that panicked, 0 % ' +
+        `on 2026-11-02 → 82.8 % in ledger-${day}; 7 are not clearly worse`,
     );
   }
 });
@@ -106,7 +104,7 @@ test('soaks with different fault plans have different set-ups, and no common tre
     writeFileSync(join(home, 'plan.yaml'), `faults:\n  - ${fault}\n`);
     const flags = ['--run-time=4s', '--seeds=1', '--jobs=1', `--folder=store/soak/${name}`];
     await wavetankIn(home, 'soak', 'bank', '--plan=plan.yaml', ...flags);
-    expect(await lastLine()).toContain('trend: cannot tell: no earlier night');
+    expect(await lastLine()).toContain('trend: no earlier night');
   }
   expect((await wavetankIn(home, 'report', 'a', 'b', '--no-open')).stdout).toMatch(
     /set-up +fault plan: pause tikv-0 \(digest \w+\) → kill pd-leader/,

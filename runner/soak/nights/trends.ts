@@ -5,8 +5,8 @@ import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import type { ComparedResult } from '../../../reports/comparison/compare.ts';
 import { typicalFigures } from '../../../reports/comparison/typical-value.ts';
-import type { ResultComparison } from '../../../reports/model/comparison.ts';
-import type { NightlyTrend, TrendNight } from '../../../reports/model/store-index.ts';
+import type { ComparedFigure, ResultComparison } from '../../../reports/model/comparison.ts';
+import type { NightlyTrend, TrendNight, WorseFigure } from '../../../reports/model/store-index.ts';
 import { SoakFolder } from '../folder/soak-folder.ts';
 import { readSoakState } from '../state/soak-state.ts';
 import { comparedSoak, loadKeyOf } from './compared-soak.ts';
@@ -97,10 +97,15 @@ function judged(
   const standing = standingOf(night.result, [previous, ...earlier], oldest?.result);
   const { step, drift, notWorse, undecided, evidence } = standing;
   const since = oldest?.folder.record.startedAt ?? '';
-  const figures = [...step, ...drift.map((figure) => ({ ...figure, since }))];
+  const against = all[all.indexOf(night) - 1]?.folder.record.startedAt ?? '';
+  const dated = (figure: ComparedFigure): WorseFigure => ({
+    ...figure,
+    against: standing.recent.includes(figure) ? against : since,
+  });
+  const figures = [...step.map(dated), ...drift.map((figure) => ({ ...figure, since }))];
   return {
     notWorse,
-    ...(oldest && { undecided }),
+    ...(oldest && { undecided: undecided.map(dated) }),
     ...(figures.length > 0 && { worse: { figures, link: linkOf(evidence) } }),
   };
 }

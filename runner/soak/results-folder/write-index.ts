@@ -78,6 +78,12 @@ function append(out: string, run: string): void {
   page.close();
 }
 
+/** The page of a run links to the index only if that exists, so the first run writes it early. */
+export function startIndex(out: string): void {
+  // `addToIndex` reports the same errors once the run has its page.
+  if (!existsSync(join(out, INDEX))) addToIndex(out, '', () => {});
+}
+
 /**
  * Appends a finished run to the index page, in constant time. If no page can take it, the whole
  * page is written. A write error is only a warning: the run has its verdict.

@@ -16,13 +16,15 @@ export function linksOfFailures(
   from: string,
 ): Record<string, string> {
   const links = failures.flatMap(({ seeds, harms, runDir }) =>
-    [...new Set([...seeds, ...harms.flatMap(({ seed }) => seed ?? [])])].flatMap((seed) => {
-      const own = seed === seeds[0] && runDir !== '' ? [join(folder, runDir)] : [];
-      const runs = [...runsIn(join(folder, SOAK_FILES.runs, seed)), ...own];
-      // Of earlier nights, CI restores only the summaries.
-      const page = runs.map((run) => join(run, FILES.html)).findLast(existsSync);
-      return page === undefined ? [] : [[seed, linkTo(page, from)] as const];
-    }),
+    [...new Set([...seeds, ...harms.flatMap((harm) => harm.seeds ?? harm.seed ?? [])])].flatMap(
+      (seed) => {
+        const own = seed === seeds[0] && runDir !== '' ? [join(folder, runDir)] : [];
+        const runs = [...runsIn(join(folder, SOAK_FILES.runs, seed)), ...own];
+        // Of earlier nights, CI restores only the summaries.
+        const page = runs.map((run) => join(run, FILES.html)).findLast(existsSync);
+        return page === undefined ? [] : [[seed, linkTo(page, from)] as const];
+      },
+    ),
   );
   return Object.fromEntries(links);
 }

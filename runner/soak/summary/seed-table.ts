@@ -1,7 +1,9 @@
 import { cached } from '../../../base/cached.ts';
 import { NameCounts } from '../../../checker/counters.ts';
+import { harmsOfRun } from '../../../reports/failures/of-run.ts';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { shortened } from '../../../reports/terminal/terminal.ts';
+import { describeHarm } from '../../../rules/harm.ts';
 import { compareSeeds, type SeedResult } from '../folder/seed-result.ts';
 
 /** About a megabyte of the page. */
@@ -23,6 +25,8 @@ export interface ListedSeed
   readonly target: string;
   /** Empty for a valid seed. */
   readonly cause: string;
+  /** `lost data (ledger.acked-present)` for each harm; absent without one. */
+  readonly harms?: string;
 }
 
 /** The seeds of a soak for its page: added up by case, and the worst ones singly. */
@@ -41,7 +45,13 @@ export class SeedTable {
     const listed = cached(this.byOutcome, outcome, () => []);
     if (listed.length >= SEEDS_LISTED) return;
     const cause = outcome === 'valid' ? '' : shortened(`${check}: ${result.cause}`);
-    listed.push({ seed, verdict, outcome, case: reach?.case, target, nemeses, cause, runDir });
+    const harms = harmsOfRun(result.violations ?? [])
+      .map(
+        ({ harm, isExpected, rules }) => `${describeHarm(harm, isExpected)} (${rules.join(', ')})`,
+      )
+      .join(', ');
+    const row = { seed, verdict, outcome, case: reach?.case, target, nemeses, cause, runDir };
+    listed.push(harms === '' ? row : { ...row, harms });
   }
 
   /** The worst outcome first. */

@@ -109,7 +109,7 @@ export interface SoakReport {
   readonly coverage?: SoakCoverage;
   /** Rare paths and fault points; absent on real servers. */
   readonly reachability?: Reachability;
-  /** Number of seeds with each style, schema change, table feature and switch; 0: it never ran. */
+  /** Number of seeds with each style, schema change, table feature and switch; 0: it never completed. */
   readonly dimensions?: Readonly<Record<string, number>>;
   /** The combination that its seeds avoided because of `known-tidb-defects`. */
   readonly leftOut?: string;

@@ -48,7 +48,7 @@ export function subjectOfSoak(report: SoakReport): string {
 
 function neverRanRows({ dimensions }: SoakReport): Statistic[] {
   const names = neverRan(dimensions);
-  return names.length === 0 ? [] : [['never ran', names.join(', ')]];
+  return names.length === 0 ? [] : [['never completed', names.join(', ')]];
 }
 
 const ENDINGS = {

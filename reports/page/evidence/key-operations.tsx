@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { PageOperation } from '../../drawing/page-data.ts';
 import type { Run } from '../open-run.ts';
+import { OperationLink } from '../operations/operation-link.tsx';
 import { Card } from '../parts/card.tsx';
 import { share } from '../parts/share.ts';
 import { type Columns, Table } from '../parts/table.tsx';
@@ -17,7 +18,7 @@ const HIDDEN: Readonly<Record<string, readonly string[]>> = { ledger: ['progress
  * The operations that the findings refer to, those of the headline first, each with a bar for its
  * duration.
  */
-export function Operations({ report, keyOperations, view }: Run): JSX.Element | null {
+export function KeyOperations({ report, keyOperations, view }: Run): JSX.Element | null {
   const { checks, headline, summary } = report;
   const deciding = checks.find(({ name }) => name === headline?.violated)?.ops ?? [];
   const rank = ({ index }: PageOperation): number => (deciding.includes(index) ? 0 : 1);
@@ -36,7 +37,7 @@ export function Operations({ report, keyOperations, view }: Run): JSX.Element | 
     outcome !== 'ok' && <div class="unknown">{`${OUTCOMES[outcome]}: ${error}`}</div>;
   const interval = `${clockMs(fromUs)} to ${clockMs(untilUs)}`;
   const columns: Columns<PageOperation> = [
-    ['#', 'num', (op) => `#${op.index}`],
+    ['#', 'num', (op) => <OperationLink search={`#${op.index}`} />],
     ['client', 'tight', (op) => `client ${op.process}`],
     ['operation', 'wide', (op) => [op.words, failure(op)]],
     ['started', 'num', (op) => <TimeLink view={view} atUs={op.invokedAtUs} />],
