@@ -56,7 +56,7 @@ export interface CheckResult extends Partial<ObservedViolation> {
   readonly expected?: readonly ExpectedViolation[];
 }
 
-/** A violation as the result of a check stores it. Earliest releases stored no evidence. */
+/** A violation as the result of a check stores it, with the details that were recorded. */
 export type RenderedViolation = Partial<ObservedViolation> &
   Pick<ObservedViolation, 'rule'> & { readonly cause: string };
 

@@ -9,7 +9,7 @@ import type { RunReport } from '../reports/model/run-report.ts';
 import { resultLines } from '../reports/text/result-text.ts';
 import { renderText } from '../reports/text/text.ts';
 import { targetName } from '../reports/wording/target-name.ts';
-import { upgradedSummary } from '../runner/store/upgrade/run.ts';
+import { summaryToFormat2 } from '../runner/store/upgrade/summary.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { sampleResult, sampleSoakReport } from '../testing/samples/sample-soak.ts';
 import { githubNoteOfSoak } from './soak/soak-github.ts';
@@ -96,9 +96,10 @@ test('a run names its target, adds up and fits 80 columns', () => {
   const property = fc.property(runs, targets, fc.boolean(), (run, [name, fields], isSeeded) => {
     const { sample, coverage } = run;
     const seededDefects = isSeeded ? [{ name: DEFECT, effect: 'a rule is broken' }] : [];
+    const { counters: _, ...summary } = sample.summary;
     const report: RunReport = {
       ...sample,
-      summary: upgradedSummary({ ...sample.summary, ...fields, coverage, seededDefects }),
+      summary: summaryToFormat2({ ...summary, ...fields, coverage, seededDefects }),
     };
     const others = [renderJunit(report), githubNoteOfRun(report).summary];
     expectReadable(renderText(report, TERMINAL), others, isSeeded ? [name, DEFECT] : [name]);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { upgradedFinding } from '../../runner/store/upgrade/finding.ts';
+import { withParts } from '../../testing/samples/with-parts.ts';
 import type { ContractFinding } from './finding.ts';
 import { markKnownDefects, withKnownDefect } from './known-defects.ts';
 import { TIDB_DEFECTS } from './tidb-defects.ts';
@@ -12,7 +12,7 @@ const MISSING = 'wrong result: missing rows in HashAgg';
 function finding(signature: string, more: Partial<ContractFinding> = {}): ContractFinding {
   const [kind] = signature.split(':');
   const facts = { signature, kind, sql: VARIANCE, observed: '', isExpected: false };
-  return upgradedFinding({ ...facts, ...more } as ContractFinding);
+  return withParts({ ...facts, ...more } as ContractFinding);
 }
 
 const issueOf = (one: ContractFinding): number | undefined =>

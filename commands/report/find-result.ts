@@ -6,10 +6,10 @@ import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { oneLine } from '../../reports/terminal/terminal.ts';
 import { readSweep, sweepsIn } from '../../runner/report/saved-sweep.ts';
-import { readReportFile } from '../../runner/report/stored-report.ts';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
 import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { findRun } from '../../runner/soak/results-folder/find-run.ts';
+import { readAnyReport } from '../../runner/store/read/report.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../runner/store/run-status.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
@@ -61,9 +61,8 @@ function resultIn(folder: string): SavedResult {
   if (existsSync(join(folder, FILES.run))) return { kind: 'run', folder };
   const sweep = readSweep(folder);
   if (sweep !== undefined) return { kind: 'sweep', folder, report: sweep };
-  const report = readReportFile(folder) as Reproduction | null;
-  if (report?.schema === 'wavetank.reproduce/1') return { kind: 'reproduction', folder, report };
-  return { kind: 'run', folder };
+  const { kind, report } = readAnyReport(join(folder, FILES.report));
+  return kind === 'reproduction' ? { kind, folder, report } : { kind: 'run', folder };
 }
 
 function reproductionsIn(out: string): string[] {

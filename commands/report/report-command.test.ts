@@ -142,7 +142,9 @@ describe('wavetank report', () => {
     ['{"summary":', 'not valid JSON'],
     ['null', 'not the report of a run'],
     ['{"summary":{"schema":"wavetank.run/2"}}', 'schema wavetank.run/2, expected wavetank.run/1'],
-    ['{"summary":{"schema":"wavetank.run/1"}}', '"checks" is not a list'],
+    ['{"summary":{"schema":"wavetank.run/1"}}', 'a required field is missing'],
+    ['{"format":2,"summary":{"schema":"wavetank.run/1"}}', '"checks" is not a list'],
+    ['{"format":99,"summary":{"schema":"wavetank.run/1"}}', 'upgrade Wavetank'],
   ])('refuses a report.json of %s', async (text, message) => {
     writeFileSync(at(VALID, 'report.json'), text);
     const refused = { exitCode: 2, stderr: expect.stringContaining(message) };

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { ReproductionPicture } from '../../reports/drawing/page-data.ts';
 import { drawnVerifications } from '../../reports/drawing/verifications.ts';
@@ -7,10 +6,10 @@ import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
-import { readReportFile } from '../../runner/report/stored-report.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
+import { REPRODUCTION } from '../../runner/store/read/report.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
-import { FILES } from '../../runner/store/run-folder.ts';
+import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 
 /** Folder of all reproductions inside the store. */
 export const REPRODUCTIONS = 'reproduce';
@@ -23,7 +22,10 @@ export const REPRODUCTIONS = 'reproduce';
 export function writeReproduction(out: string, startedAt: string, report: Reproduction): string {
   const folder = newFolder(join(out, REPRODUCTIONS), `${report.issue}-${report.seed}`, startedAt);
   const page = join(folder, FILES.html);
-  replaceFile(join(folder, FILES.report), `${JSON.stringify(report, null, 2)}\n`);
+  replaceFile(
+    join(folder, FILES.report),
+    `${JSON.stringify(REPRODUCTION.stamp(report), null, 2)}\n`,
+  );
   replaceFile(page, reproductionPage(folder, report));
   return page;
 }
@@ -36,8 +38,7 @@ export function reproductionPage(folder: string, report: Reproduction): string {
 
 /** Undefined if the worker died after its verdict but before its report. */
 export function reportOf({ runDir }: Pick<RunSummary, 'runDir'>): RunReport | undefined {
-  if (!existsSync(join(runDir, FILES.report))) return undefined;
-  return readReportFile(runDir) as RunReport;
+  return new RunFolder(runDir).readReport();
 }
 
 function pictureOf(folder: string, summary: RunSummary | undefined): ReproductionPicture | null {

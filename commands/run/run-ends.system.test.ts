@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
-import type { RunRecord } from '../../runner/store/run-folder.ts';
+import type { RunRecord } from '../../runner/store/read/record.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';

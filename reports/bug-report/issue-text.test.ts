@@ -4,8 +4,8 @@ import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { exampleOf } from '../../checker/contract/finding-groups.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
-import { upgradedFinding } from '../../runner/store/upgrade/finding.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
+import { withParts } from '../../testing/samples/with-parts.ts';
 import { githubNoteOfRun } from '../ci/github.ts';
 import type { RunReport } from '../model/run-report.ts';
 import { textsOf } from './finding-texts.ts';
@@ -29,7 +29,7 @@ function finding(
   more: Partial<ContractFinding> = {},
 ): ContractFinding {
   const statement = { sql: "SELECT 'a' FROM t", quotaBytes: 4096 };
-  return upgradedFinding({
+  return withParts({
     signature: 'hang: sortexec.SortExec.Close',
     name: 'hang',
     kind: 'hang',

@@ -136,7 +136,7 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
 function isConserved(report: RunReport): boolean {
   const money = rowsOfRun(report).find(({ name }) => name === 'money');
   if (money !== undefined) return money.verdict === 'valid';
-  // The earliest releases recorded no counters.
+  // Without recorded counters a run has no rows, but it still has its checks.
   return report.checks.some(
     ({ name, verdict, examined }) =>
       name === 'ledger.total-zero' && verdict === 'valid' && examined !== 0,

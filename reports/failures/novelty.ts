@@ -65,7 +65,7 @@ export class KnownFailures<Since extends Pick<KnownSince, 'startedAt'> = KnownSi
   }
 }
 
-/** Earlier releases recorded no site, so their violations stand for all sites. */
+/** A violation whose site is unknown stands for all sites. */
 function keysOf(violation: Violation): string[] {
   const { site: _, ...anywhere } = violation;
   return [causeKeyOf(violation), causeKeyOf(anywhere), ...relatedKeys(violation).sufficient];

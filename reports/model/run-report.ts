@@ -204,8 +204,8 @@ export interface KeyOperation {
 export interface Versions {
   readonly wavetank: string;
   readonly node: string;
-  /** Trace version. Runs replay identically only within one version; absent: version 1. */
-  readonly trace?: number;
+  /** Trace version. Runs replay identically only within one version. */
+  readonly trace: number;
   /** The commit that CI was testing, if known. */
   readonly commit?: string;
   /** The id of that run of CI. */

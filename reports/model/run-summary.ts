@@ -79,7 +79,7 @@ export interface RunSummary extends FailureAdvice {
   /** Tracked memory and quota actions; absent on real servers. */
   readonly memory?: MemorySummary;
   /** The counters of its checks, from which the rows of the result are written. */
-  readonly counters?: ResultCounters;
+  readonly counters: ResultCounters;
   /** How much the run exercised. */
   readonly coverage?: Coverage;
   /** The load in each rest, in each long outage of a minority, and after the heal. */

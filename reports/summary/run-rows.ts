@@ -19,11 +19,11 @@ type Reported = Pick<RunReport, 'summary' | 'checks' | 'running' | 'remarks'>;
 /** More checks than this are counted instead of named. */
 const CHECKS_NAMED = 4;
 
-/** Empty for a run without counters. */
+/** Empty if the counters of the run were not recorded. */
 export function rowsOfRun(report: Reported): ResultRow[] {
   const { summary, checks, running } = report;
   const { counters, violations = [] } = summary;
-  if (counters === undefined) return [];
+  if (counters.rows === undefined) return [];
   const rows = rowsOfChecks({
     // No check is decided before the end.
     counters: running ? { ...counters, rows: {} } : counters,

@@ -28,7 +28,7 @@ export function standingOf(report: ReportWithChecks): Standing {
   if (hasPassedUntilItsEnd(report)) {
     return { verdict: summary.verdict, sentence: summary.cause, isFinding: false };
   }
-  if (summary.verdict === 'valid' && summary.coverage !== undefined) {
+  if (summary.verdict === 'valid') {
     const accepted = summary.base ? 'no finding fails the run' : 'every violation was expected';
     const hasExpected = report.checks.some(({ expected }) => expected);
     const sentence = hasExpected ? accepted : NO_VIOLATION;
@@ -55,9 +55,6 @@ export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
 export function earlyEndOf({ summary, running, checks }: ReportWithChecks): string {
   const complete = checks.find(({ name }) => name === COMPLETE);
   if (complete === undefined || running !== undefined || hasEndedAtViolation(checks)) return '';
-  // Earlier releases saved such a run as valid, so it has no cause.
-  if (complete.isCutShort && complete.verdict === 'valid')
-    return 'An expected violation of an invariant ended the run early.';
   const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;
   return !why || why === summary.cause ? '' : `${asSentence(why)}.`;
 }

@@ -82,7 +82,7 @@ export function hasMetKnownPanic({
   verdict,
   counters,
   violations = [],
-}: Pick<RunSummary, 'verdict' | 'counters' | 'violations'>): boolean {
+}: Pick<RunSummary, 'verdict' | 'violations'> & Partial<Pick<RunSummary, 'counters'>>): boolean {
   const { panicked = 0 } =
     (counters as { memory?: MemoryCounters } | undefined)?.memory?.breaches ?? {};
   const hasOtherPanic = violations.some(({ rule }) => rule === 'quota.no-panic');

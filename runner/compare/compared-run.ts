@@ -1,6 +1,5 @@
 import { count } from '../../base/counted.ts';
 import { MEMORY, type MemoryCounters } from '../../checker/rows/memory.ts';
-import { countPerformance, PERFORMANCE } from '../../checker/rows/performance.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { ComparedResult } from '../../reports/comparison/compare.ts';
 import { figuresOf } from '../../reports/comparison/sampled-run.ts';
@@ -9,7 +8,6 @@ import { harmsOf } from '../../reports/failures/rank.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { targetName } from '../../reports/wording/target-name.ts';
-import { composeMeasurements } from '../report/compose-measurements.ts';
 import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from './setup.ts';
 
 export function comparedRun(report: RunReport): ComparedResult {
@@ -28,11 +26,6 @@ export function comparedRun(report: RunReport): ComparedResult {
   const plan = report.plan.map((fault) => {
     return { ...fault, atUs: fault.atUs - startUs, untilUs: fault.untilUs - startUs };
   });
-  // A run of an earlier release has no such counters, but it has the data of its charts.
-  const counters = {
-    [PERFORMANCE.name]: countPerformance(composeMeasurements(report, 0)),
-    ...summary.counters,
-  };
   return {
     kind: 'run',
     side: { folder, verdict, title: `${summary.case} on ${targetName(summary)}, seed ${seed}` },
@@ -59,7 +52,7 @@ export function comparedRun(report: RunReport): ComparedResult {
       return { check, cause, violations: own, harms: harmsOf([own]), count: 1 };
     }),
     expected: violations.filter(({ isExpected }) => isExpected),
-    verification: (summary.counters?.[MEMORY.name] as MemoryCounters | undefined)?.verification,
-    runs: [{ seed, case: summary.case, figures: figuresOf(counters) }],
+    verification: (summary.counters[MEMORY.name] as MemoryCounters | undefined)?.verification,
+    runs: [{ seed, case: summary.case, figures: figuresOf(summary.counters) }],
   };
 }

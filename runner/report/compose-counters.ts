@@ -15,7 +15,7 @@ import { countSituations, describeMissing } from '../../reports/summary/situatio
 import type { SituationName } from '../../rules/situations.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { composeMeasurements } from './compose-measurements.ts';
+import { composeMeasurements } from '../store/measurements.ts';
 
 /** Asks each check for its counters. One that throws becomes unknown. */
 export function composeCounters(

@@ -22,7 +22,7 @@ import { filesOf } from './run-files.ts';
 export function render(folder: RunFolder, given: RunReport): RunReport {
   const { warnings: _earlier, ...summary } = given.summary;
   const report = { ...given, summary };
-  folder.write(FILES.report, JSON.stringify(report));
+  folder.writeReport(report);
   const scripts = report.checks.flatMap(
     (check) => (check.evidence?.script ?? check.knownDefectScript)?.join('\n') ?? [],
   );
@@ -38,7 +38,7 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   ];
   if (warnings.length === 0) return report;
   const degraded = withExistingPage(folder, { ...report, summary: { ...summary, warnings } });
-  folder.write(FILES.report, JSON.stringify(degraded));
+  folder.writeReport(degraded);
   folder.writeRecord({ ...folder.readRecord(), summary: degraded.summary });
   return degraded;
 }

@@ -7,10 +7,9 @@ import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { harmsData } from '../../rules/harm.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
 import { writeFindings } from '../store/finding-files.ts';
+import { readAnyReport, SWEEP } from '../store/read/report.ts';
 import { replaceFile } from '../store/replace-file.ts';
 import { FILES, foldersIn } from '../store/run-folder.ts';
-import { upgradedSweep } from '../store/upgrade/run.ts';
-import { readReportFile } from './stored-report.ts';
 
 /** The folder of a store that holds its sweeps. */
 export const SWEEPS = 'quota';
@@ -26,16 +25,14 @@ export function sweepsIn(out: string): string[] {
 export function readSweep(folder: string): QuotaReport | undefined {
   if (!existsSync(join(folder, FILES.report)) || existsSync(join(folder, FILES.run)))
     return undefined;
-  const report = readReportFile(folder) as QuotaReport | null;
-  return report?.schema === 'wavetank.quota/1'
-    ? locatedIn(folder, upgradedSweep(report))
-    : undefined;
+  const { kind, report } = readAnyReport(join(folder, FILES.report));
+  return kind === 'sweep' ? locatedIn(folder, report) : undefined;
 }
 
 /** Writes the report, its page and its findings. Throws a `StoreError`. */
 export function writeSweep(folder: string, report: QuotaReport): QuotaReport {
   const saved = locatedIn(folder, report);
-  replaceFile(join(folder, FILES.report), `${JSON.stringify(saved, null, 2)}\n`);
+  replaceFile(join(folder, FILES.report), `${JSON.stringify(SWEEP.stamp(saved), null, 2)}\n`);
   // Of two targets with the same signature, the first keeps the folder.
   for (const { findings = [], origin } of saved.targets.toReversed()) {
     if (origin !== undefined) writeFindings(folder, findings, origin);

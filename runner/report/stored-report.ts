@@ -3,31 +3,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoted } from '../../base/format-command.ts';
-import { UsageError } from '../../base/usage-error.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { isCodeFile } from '../settings/case-name.ts';
-import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import { targetOf } from '../settings/target.ts';
+import { readRunReport } from '../store/read/report.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { finalReport, readRunStatus } from '../store/run-status.ts';
-import { type SavedReport, upgradedReport } from '../store/upgrade/run.ts';
 import { TRACE_VERSION } from '../store/version.ts';
 import { markPanics } from './mark-panics.ts';
-
-/** Lists that every report has. */
-const LISTS = ['checks', 'faults', 'plan', 'nodes', 'phases', 'keyOperations'] as const;
-
-/** Parses the `report.json` of a run or of a reproduction. Throws a `UsageError`. */
-export function readReportFile(folder: string): unknown {
-  const path = join(folder, FILES.report);
-  const text = readExactly('the saved report', path, FILE_LIMITS.report);
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new UsageError(`${path}: not valid JSON; was it copied completely?`);
-  }
-}
 
 /** Whether this release's simulator produces the same events as the one that made the run. */
 export function isRepeatable({ versions }: Pick<RunReport, 'versions'>): boolean {
@@ -39,7 +23,7 @@ export function isRepeatable({ versions }: Pick<RunReport, 'versions'>): boolean
  * downloaded from CI. Throws a `UsageError`.
  */
 export function readStoredReport(folder: string): RunReport {
-  const { options, ...saved } = checked(readReportFile(folder), join(folder, FILES.report));
+  const { options, ...saved } = readRunReport(join(folder, FILES.report));
   const report = markPanics({
     ...saved,
     ...(options && isRepeatable(saved) && { options }),
@@ -54,18 +38,6 @@ export function readStoredReport(folder: string): RunReport {
   });
   const isOpen = report.running !== undefined && existsSync(join(folder, FILES.run));
   return isOpen ? finalReport(report, readRunStatus(new RunFolder(folder))) : report;
-}
-
-function checked(value: unknown, path: string): RunReport {
-  const report = (value ?? {}) as Partial<SavedReport>;
-  const schema: unknown = report.summary?.schema;
-  if (schema !== 'wavetank.run/1') {
-    const found = typeof schema === 'string' ? `schema ${schema}` : 'not the report of a run';
-    throw new UsageError(`${path}: ${found}, expected wavetank.run/1`);
-  }
-  const missing = LISTS.find((name) => !Array.isArray(report[name]));
-  if (missing !== undefined) throw new UsageError(`${path}: damaged, "${missing}" is not a list`);
-  return upgradedReport(report as SavedReport);
 }
 
 function commandsIn(folder: string, saved: RunReport): NextCommand[] {

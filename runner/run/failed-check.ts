@@ -74,7 +74,7 @@ export function findHeadline(
   return isWorst ? findFailure(failedCheck, run) : undefined;
 }
 
-/** Earlier releases recorded less of a violation, so its harm may have been estimated. */
+/** With another trace version the events differ, so the same check may fail with another harm. */
 export function withAnyHarm({ harm: _, ...failedCheck }: FailedCheck): FailedCheck {
   return failedCheck;
 }

@@ -39,7 +39,7 @@ export class LiveReport {
       // Without options the page leaves out the simulator, which is most of its size.
       const { options: _, ...composed } = await this.compose(state.resultSoFar());
       const report = { ...composed, running: { updatedAt: new Date().toISOString() } };
-      this.folder.write(FILES.report, JSON.stringify(report));
+      this.folder.writeReport(report);
       this.folder.write(FILES.html, pageOf(this.folder, report));
       const ms = performance.now();
       const { leastMs, ofElapsed, mostMs } = INTERVAL;

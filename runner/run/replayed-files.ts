@@ -6,6 +6,7 @@ import { composeReport } from '../report/compose-report.ts';
 import { render } from '../report/render.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
+import { HISTORY } from '../store/read/history.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { SILENT } from './progress.ts';
@@ -52,7 +53,12 @@ export class ReplayedFiles {
     });
     StoreError.guard(folder.path, () => this.replaceSavedFiles());
     if (input.generator && !options.plan) folder.write(FILES.plan, writePlan(result.plan));
-    folder.writeRecord({ ...record, options, summary: report.summary });
+    folder.writeRecord({
+      ...record,
+      options,
+      historyFormat: HISTORY.current,
+      summary: report.summary,
+    });
     folder.writeCheckpoints(result.checkpoints ?? []);
     folder.writeJson(FILES.metrics, report.series);
     return render(folder, report);

@@ -7,7 +7,9 @@ import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
-import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
+import { HISTORY } from '../store/read/history.ts';
+import type { RunRecord } from '../store/read/record.ts';
+import { FILES, RunFolder } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
@@ -199,6 +201,7 @@ function tolerantWriter(verdict: VerdictKind, request: NodeRunRequest) {
 function newRecord(options: RunOptions): RunRecord {
   return {
     schema: 'wavetank.record/1',
+    historyFormat: HISTORY.current,
     startedAt: new Date().toISOString(),
     versions: versions(),
     platform: `${process.platform} ${process.arch}`,

@@ -6,11 +6,11 @@ import { existsSync } from 'node:fs';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { render } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
-import { isRepeatable, readReportFile, readStoredReport } from '../report/stored-report.ts';
+import { isRepeatable, readStoredReport } from '../report/stored-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { withTracedCause } from '../signatures/violations.ts';
+import { readRunReport } from '../store/read/report.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
-import { upgradedReport } from '../store/upgrade/run.ts';
 import { drain } from './drain.ts';
 import { type Given, kindOf, loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
@@ -55,11 +55,7 @@ export async function traceSavedRun(folder: RunFolder, control: TraceControl): P
   const record = folder.readRecord();
   const { options } = await loadDefinitions(record.options);
   // As it was saved: `stored` has the paths of the folder's present place.
-  const traced = await withTrace(
-    upgradedReport(readReportFile(folder.path) as RunReport),
-    options,
-    control,
-  );
+  const traced = await withTrace(readRunReport(folder.file(FILES.report)), options, control);
   if (traced === undefined) return;
   render(folder, traced);
   if (record.summary !== undefined) folder.writeRecord({ ...record, summary: traced.summary });

@@ -92,7 +92,7 @@ function withLinks(all: readonly WithEvidence[]): Violation[] {
 function ofCheck(check: CheckedRun['checks'][number]): WithEvidence[] {
   const { name, verdict, cause } = check;
   const stated = violationsOf(check);
-  // The earliest releases stored only the name of the check and its sentence.
+  // A check that names no rule is identified by its name and its sentence.
   if (verdict === 'invalid' && stated.length === 0)
     return [[summaryOf(identify({ name, cause }), { check: name, cause }), undefined]];
   return stated.map((one) => {

@@ -25,7 +25,7 @@ export class FileFormat<Model extends object> {
 
   /** Throws a `UsageError` if the file is damaged, or if a later release wrote it. */
   read(path: string): Model {
-    return this.upgrade(parseJson(readFileSync(path, 'utf8'), path), path);
+    return this.upgrade(readJson(path), path);
   }
 
   /** Like `read`, for content that is already parsed. `path` names it in errors. */
@@ -35,14 +35,19 @@ export class FileFormat<Model extends object> {
     const { format = 1, ...content } = json as { readonly format?: number };
     if (!Number.isInteger(format) || format < 1) throw damaged(path, 'its format is not a number');
     if (format > this.current) throw new LaterFormatError(path, format, this.current);
-    let model: object = content;
     try {
-      for (let next = format + 1; next <= this.current; next++)
-        model = (this.migrations[next] as Migration)(model as never);
+      return this.migrate(content, format);
     } catch (error) {
       // A migration throws a `TypeError` if a field that every release wrote is missing.
       throw error instanceof TypeError ? damaged(path, 'a required field is missing') : error;
     }
+  }
+
+  /** Converts content whose format is stored elsewhere. */
+  migrate(content: object, format: number): Model {
+    let model = content;
+    for (let next = format + 1; next <= this.current; next++)
+      model = (this.migrations[next] as Migration)(model as never);
     return model as Model;
   }
 }
@@ -56,7 +61,12 @@ export class LaterFormatError extends UsageError {
   }
 }
 
-function parseJson(text: string, path: string): unknown {
+/** For a reader that checks the kind of a file before it calls `upgrade`. */
+export function readJson(path: string): unknown {
+  return parseJson(readFileSync(path, 'utf8'), path);
+}
+
+export function parseJson(text: string, path: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

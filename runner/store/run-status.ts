@@ -15,9 +15,9 @@ import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
-import type { RunFolder, RunRecord } from './run-folder.ts';
+import type { RunRecord } from './read/record.ts';
+import type { RunFolder } from './run-folder.ts';
 import { processOf } from './run-marker.ts';
-import { upgradedReport } from './upgrade/run.ts';
 
 /** A run rewrites its report far more often than this; wall ms. */
 const SILENCE_MS = 120_000;
@@ -91,10 +91,7 @@ function inState<T>(saved: T, state: keyof typeof UNDECIDED): T {
 
 /** A run that is killed early has none. */
 export function latestReport(folder: RunFolder): RunReport | undefined {
-  return ifPossible(() => {
-    const report = folder.readReport();
-    return report?.summary.schema === 'wavetank.run/1' ? upgradedReport(report) : undefined;
-  });
+  return ifPossible(() => folder.readReport());
 }
 
 /** The options and the faults that repeat a run up to its latest report. */

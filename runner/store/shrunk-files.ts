@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import type { FaultPlan } from '../../nemesis/plan/plan.ts';
@@ -6,6 +6,7 @@ import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { portable, portablePath } from '../settings/project-path.ts';
 import { writeConfig, writePlan } from '../settings/write-yaml.ts';
+import { FileFormat } from './file-format.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFile } from './replace-file.ts';
 import { StoreError } from './store-error.ts';
@@ -13,6 +14,8 @@ import { StoreError } from './store-error.ts';
 /** Subfolder of the original run that holds the shrunk run, and its files. */
 const SHRUNK = 'shrunk';
 const FILES = { plan: 'plan.yaml', config: 'config.yaml', report: 'shrink.json' } as const;
+
+const SHRINK_REPORT = new FileFormat<ShrinkReport>();
 
 /** The files of a shrunk run, and the command that runs it. */
 export type ShrunkPaths = Pick<ShrinkReport, 'plan' | 'config' | 'command'>;
@@ -54,11 +57,11 @@ export function shrunkPaths(runDir: string, replayed?: ShrinkReport['replayed'])
 /** The shrink report of a run; undefined if the run was never shrunk. */
 export function readShrinkReport(runDir: string): ShrinkReport | undefined {
   const file = join(runDir, SHRUNK, FILES.report);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ShrinkReport) : undefined;
+  return existsSync(file) ? SHRINK_REPORT.read(file) : undefined;
 }
 
 /** Writes the report next to the files of the shrunk run. */
 export function writeShrinkReport(report: ShrinkReport): void {
   const file = resolve(report.plan, '..', FILES.report);
-  replaceFile(file, `${JSON.stringify(report, null, 2)}\n`);
+  replaceFile(file, `${JSON.stringify(SHRINK_REPORT.stamp(report), null, 2)}\n`);
 }

@@ -27,7 +27,7 @@ export interface TraceChange {
 export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
   const record = readRunStatus(folder);
   const { options } = record;
-  const { trace: recorded = 1 } = record.versions;
+  const { trace: recorded } = record.versions;
   if (recorded === TRACE_VERSION || !targetOf(options).isSimulated) return record;
   const traceChange = { recorded, current: TRACE_VERSION };
   return { ...record, options: { ...options, plan: await savedPlan(folder, record) }, traceChange };

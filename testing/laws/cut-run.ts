@@ -17,6 +17,7 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { observedSource } from '../../runner/simulation/simulated-connection.ts';
 import { HistoryFiles } from '../../runner/store/history-files.ts';
+import { HISTORY } from '../../runner/store/read/history.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { versions } from '../../runner/store/version.ts';
 
@@ -106,7 +107,11 @@ export async function recordRun(out: string, options: RunOptions): Promise<CutRu
       if (isOlder) rmSync(log);
       rmSync(folder.file('report.json'), { force: true });
       const record = { startedAt: STARTED_AT, versions: versions(), platform: '', options };
-      folder.writeRecord({ schema: 'wavetank.record/1', ...record });
+      folder.writeRecord({
+        schema: 'wavetank.record/1',
+        historyFormat: HISTORY.current,
+        ...record,
+      });
       return text;
     },
   };

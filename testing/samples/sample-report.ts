@@ -45,7 +45,7 @@ export function sampleReport({ verdict, hours = 1, bucketSeconds = 10 }: SampleO
       { name: 'concurrency', value: '200' },
       { name: 'nemesis', value: 'random_kill' },
     ],
-    versions: { wavetank: '0.1.0', node: '20.20.2' },
+    versions: { wavetank: '0.1.0', node: '20.20.2', trace: 1 },
     nodes: NODES,
     phases: samplePhases(endUs),
     plan,
@@ -255,6 +255,7 @@ function sampleSummary(
 ): RunReport['summary'] {
   return {
     schema: 'wavetank.run/1',
+    counters: {},
     verdict,
     exitCode: { valid: 0, invalid: 1, unknown: 3 }[verdict],
     cause,

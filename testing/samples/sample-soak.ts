@@ -86,7 +86,7 @@ export function sampleSoakReport(
       record: {
         schema: 'wavetank.soak-record/1',
         startedAt: '2026-11-21T09:46:31.000Z',
-        versions: { wavetank: '0.1.0', node: 'v20.20.2' },
+        versions: { wavetank: '0.1.0', node: 'v20.20.2', trace: 1 },
         seeds: `1..${seeds.length}`,
         plan: {
           case: 'ledger',

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { cached } from '../../base/cached.ts';
@@ -9,6 +9,7 @@ import { failureOfCheck } from '../../runner/run/failed-check.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { writePlan } from '../../runner/settings/write-yaml.ts';
 import { decidingCheckOf } from '../../runner/store/deciding-check.ts';
+import { readRunReport } from '../../runner/store/read/report.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
@@ -191,7 +192,7 @@ function detectionIn(end: RunEnd): Detection {
     const culprit = decidingCheckOf(end.summary);
     return { ...nothing, verdict, check: culprit?.name ?? '', cause, wallSeconds };
   }
-  const report = JSON.parse(readFileSync(join(runDir, FILES.report), 'utf8')) as RunReport;
+  const report = readRunReport(join(runDir, FILES.report));
   return { verdict, wallSeconds, ...firstAlarm(report) };
 }
 

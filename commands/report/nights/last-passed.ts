@@ -1,9 +1,9 @@
 /** The commit of the last night that passed, which is the base of the next night. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { describeNight } from '../../../reports/failures/novelty.ts';
+import { FileFormat } from '../../../runner/store/file-format.ts';
 import { replaceFile } from '../../../runner/store/replace-file.ts';
 import { versions } from '../../../runner/store/version.ts';
 
@@ -14,11 +14,13 @@ interface PassedNight {
   readonly startedAt: string;
 }
 
+const PASSED_NIGHT = new FileFormat<PassedNight>();
+
 export function recordPassedNight(out: string, startedAt: string): void {
   const { commit } = versions();
   if (commit === undefined) return;
   const night: PassedNight = { commit, startedAt };
-  replaceFile(join(out, LAST_PASSED), `${JSON.stringify(night)}\n`);
+  replaceFile(join(out, LAST_PASSED), `${JSON.stringify(PASSED_NIGHT.stamp(night))}\n`);
 }
 
 /** A revision for Git, and a sentence that says why it was chosen. */
@@ -38,8 +40,8 @@ export function baseOfNight(out: string): { readonly revision: string; readonly 
 }
 
 function readPassedNight(out: string): PassedNight | undefined {
-  const { commit, startedAt } =
-    ifPossible(() => JSON.parse(readFileSync(join(out, LAST_PASSED), 'utf8'))) ?? {};
-  const isWhole = /^[0-9a-f]{40,64}$/.test(String(commit)) && typeof startedAt === 'string';
+  const { commit = '', startedAt } =
+    ifPossible(() => PASSED_NIGHT.read(join(out, LAST_PASSED))) ?? {};
+  const isWhole = /^[0-9a-f]{40,64}$/.test(commit) && typeof startedAt === 'string';
   return isWhole ? { commit, startedAt } : undefined;
 }

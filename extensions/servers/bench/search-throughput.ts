@@ -7,13 +7,13 @@
  * pair of them. Each figure is the mean over the seeds.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { builtFile } from '../../../package-root.ts';
-import type { RunReport } from '../../../reports/model/run-report.ts';
 import { readHistory } from '../../../runner/store/history-files.ts';
+import { readRunReport } from '../../../runner/store/read/report.ts';
 import type { Figures } from '../../../tools/bench/figures.ts';
 import { RATE, searchFigures } from './search-figures.ts';
 
@@ -56,7 +56,7 @@ async function search(program: string, seed: string, time: string): Promise<Figu
     const { stdout, exitCode } = await run;
     if (stdout === '') throw new Error(`${program} exited with ${exitCode}, without a result`);
     const folder = resolve(cwd, JSON.parse(stdout).runDir);
-    const report: RunReport = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'));
+    const report = readRunReport(join(folder, 'report.json'));
     return await searchFigures(report, readHistory(folder));
   } finally {
     rmSync(cwd, { recursive: true, force: true });

@@ -9,9 +9,9 @@ import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
-import { upgradedFinding } from '../../../runner/store/upgrade/finding.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { MissingProgram, optionalProgram } from '../../../testing/programs/system-package.ts';
+import { withParts } from '../../../testing/samples/with-parts.ts';
 import { FindingRepeater } from './repeater.ts';
 import type { Baseline } from './script-runner.ts';
 
@@ -75,7 +75,7 @@ test('the defects of v8.5.0 are seen without any flag', () =>
         quotaBytes: Math.ceil(share * baseline.needBytes),
       };
       const { rate, others } = await repeater.execute(
-        upgradedFinding({ signature } as ContractFinding),
+        withParts({ signature } as ContractFinding),
         { ...baseline, scenario },
         ({ failed }) => failed > 0,
       );

@@ -8,8 +8,8 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import { reproProgram } from '../../../reports/bug-report/repro-program.ts';
 import { statementsOf } from '../../../reports/bug-report/repro-script.ts';
-import { upgradedFinding } from '../../../runner/store/upgrade/finding.ts';
 import { type Misbehaviour, spoilServed } from '../../../testing/runs/misbehaviours.ts';
+import { withParts } from '../../../testing/samples/with-parts.ts';
 import { connectorJFlags } from '../../serve/testing/connector-j.ts';
 import { quotaCommand } from '../testing/quota-command.ts';
 import { FindingRepeater } from './repeater.ts';
@@ -28,7 +28,7 @@ function findingWith(steps: Partial<Scenario>, more: Partial<ContractFinding>): 
     ...steps,
   };
   const facts = { signature: '', count: 1, expected: '', observed: '', ...scenario, scenario };
-  return upgradedFinding({ ...facts, ...more } as ContractFinding);
+  return withParts({ ...facts, ...more } as ContractFinding);
 }
 
 test('a repetition is the whole script in one session, and a checksum counts rows', async () => {

@@ -4,7 +4,7 @@ import { Choices } from '../../../cases/shared/choices.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
-import { upgradedFinding } from '../../../runner/store/upgrade/finding.ts';
+import { withParts } from '../../../testing/samples/with-parts.ts';
 import { repetitionsFor } from './repetitions.ts';
 import type { Baseline } from './script-runner.ts';
 import { shrinkFinding } from './shrink-finding.ts';
@@ -87,7 +87,7 @@ function shrink(
     },
   };
   const finding = { signature: '', kind: 'leak', sql: SCENARIO.sql, scenario: SCENARIO, ...facts };
-  return shrinkFinding(server, upgradedFinding(finding as ContractFinding), {
+  return shrinkFinding(server, withParts(finding as ContractFinding), {
     budgetUs,
     stopping: () => false,
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
-import { upgradedFinding } from '../../../runner/store/upgrade/finding.ts';
+import { withParts } from '../../../testing/samples/with-parts.ts';
 import { shrinkNewFindings } from './shrink-new-findings.ts';
 
 const sql = 'SELECT VAR_POP(a) FROM t GROUP BY b';
@@ -20,7 +20,7 @@ test.each([
     };
     const said: string[] = [];
     const control = { say: (line: string) => said.push(line), stopping: () => false };
-    await shrinkNewFindings([upgradedFinding(facts as ContractFinding)], { case: name }, control);
+    await shrinkNewFindings([withParts(facts as ContractFinding)], { case: name }, control);
     expect(said.some((line) => line.startsWith('reducing'))).toBe(isReduced);
   },
 );

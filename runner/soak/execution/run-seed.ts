@@ -6,9 +6,8 @@ import { growthLines } from '../../../reports/wording/growth-lines.ts';
 import { warn } from '../../run/warn.ts';
 import { targetOf } from '../../settings/target.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { upgradedSummary } from '../../store/upgrade/run.ts';
 import { findingOnDisk } from '../../worker/finding-on-disk.ts';
-import { keepStderr, type RunEnd, runInWorker } from '../../worker/run-in-worker.ts';
+import { keepStderr, runInWorker } from '../../worker/run-in-worker.ts';
 import { WorkerPool } from '../../worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../worker/worker-process.ts';
 import type { SoakPlan } from '../folder/soak-folder.ts';
@@ -64,7 +63,7 @@ export async function runSeed(
   const options = optionsOfSeed(seed, plan, servers?.onTarget);
   // The replay of a valid run reads its folder, and may turn it into a failure.
   const discardsValid = !keepPassing && !plan.checkDeterminism;
-  const end = upgraded(await runInWorker(pool, options, out, limits, { discardsValid }));
+  const end = await runInWorker(pool, options, out, limits, { discardsValid });
   if (end.kind === 'stopped') return undefined;
   if (request.isFirst && end.kind === 'crashed' && end.refusal !== undefined)
     throw new UsageError(end.refusal);
@@ -90,11 +89,6 @@ export async function runSeed(
   const worse =
     second !== undefined && worseOutcome(first.outcome, second.outcome) !== first.outcome;
   return resultOfRun(options, worse ? second : first, summary, out, second?.compared ?? false);
-}
-
-/** After an update, a running soak may start workers of another release. */
-function upgraded(end: RunEnd): RunEnd {
-  return end.kind === 'verdict' ? { ...end, summary: upgradedSummary(end.summary) } : end;
 }
 
 /** A failure that an earlier session saved but did not write to the results log. */

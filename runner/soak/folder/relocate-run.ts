@@ -4,8 +4,9 @@ import { gunzipSync } from 'node:zlib';
 import { PROGRAM_NAME, quoted } from '../../../base/format-command.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../../reports/html/template.ts';
+import type { RunRecord } from '../../store/read/record.ts';
 import { replaceFile } from '../../store/replace-file.ts';
-import { FILES, RunFolder, type RunRecord } from '../../store/run-folder.ts';
+import { FILES, RunFolder } from '../../store/run-folder.ts';
 import { readShrinkReport, writeShrinkReport } from '../../store/shrunk-files.ts';
 
 /** Old path to new path. */

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
 import { resolveOptions } from '../../settings/options.ts';
-import { RunFolder, type RunRecord } from '../../store/run-folder.ts';
+import type { RunRecord } from '../../store/read/record.ts';
+import { RunFolder } from '../../store/run-folder.ts';
 import { versions } from '../../store/version.ts';
 import { INDEX, SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import { SHORT_RUNS } from '../swarm-run-time.ts';
@@ -28,7 +29,14 @@ function leaveRun(store: string, seed: string, startedAt: string): RunFolder {
   const options = resolveOptions('ledger', { seed, preset: 'hot', nemeses: [] }, () => '1');
   const folder = RunFolder.create(store, options, startedAt);
   const schema = 'wavetank.record/1';
-  const record: RunRecord = { schema, startedAt, versions: versions(), platform: '', options };
+  const record: RunRecord = {
+    historyFormat: 2,
+    schema,
+    startedAt,
+    versions: versions(),
+    platform: '',
+    options,
+  };
   folder.writeJson('run.json', record);
   return folder;
 }

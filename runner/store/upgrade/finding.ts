@@ -2,7 +2,7 @@ import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { FindingKind, SignatureParts } from '../../../rules/identity.ts';
 
 /** Up to 0.5.0, a finding had its signature only as text. */
-export function upgradedFinding(finding: Omit<ContractFinding, 'parts'>): ContractFinding {
+export function findingToFormat2(finding: Omit<ContractFinding, 'parts'>): ContractFinding {
   return { parts: partsOf(finding.signature), ...finding };
 }
 

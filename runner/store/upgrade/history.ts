@@ -3,7 +3,7 @@ import { EXECUTION, type ExecutionRecord } from '../../../checker/contract/execu
 import { SKIPPED } from '../../../checker/contract/search-log.ts';
 import type { Op } from '../../../checker/history.ts';
 
-export function upgradedOp(op: Op): Op {
+export function opToFormat2(op: Op): Op {
   if (op.f === VERDICT) return withMessage(op);
   return op.f === EXECUTION || op.f === SKIPPED ? withExcuse(op) : op;
 }

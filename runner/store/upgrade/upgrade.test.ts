@@ -9,8 +9,9 @@ import { replayCommand } from '../../settings/replay-command.ts';
 import { decidingCheckOf } from '../deciding-check.ts';
 import { versions } from '../version.ts';
 import { partsOf } from './finding.ts';
-import { upgradedOp } from './history.ts';
-import { upgradedOptions, upgradedSummary } from './run.ts';
+import { opToFormat2 } from './history.ts';
+import { withDefaultsOfTrace } from './record.ts';
+import { summaryToFormat2 } from './summary.ts';
 
 const checks = [
   { name: 'first', verdict: 'invalid', cause: 'a row is missing' },
@@ -26,7 +27,7 @@ test('the deciding check is found even if another has the same cause', () => {
 test('it is also found in the summary of an older release, which does not name it', () => {
   expect(
     decidingCheckOf(
-      upgradedSummary({ verdict: 'invalid', cause: 'the total is wrong', checks } as never),
+      summaryToFormat2({ verdict: 'invalid', cause: 'the total is wrong', checks } as never),
     )?.name,
   ).toBe('third');
 });
@@ -38,7 +39,7 @@ test.each([
   ['memory', 7, undefined],
   ['bank', 6, undefined],
 ])('a %s run of trace version %i gets the search that it had', (name, trace, search) => {
-  const options = upgradedOptions(
+  const options = withDefaultsOfTrace(
     resolveOptions(name, {}, () => '1'),
     { ...versions(), trace },
   );
@@ -48,7 +49,7 @@ test.each([
 
 test('a hang that 0.4.0 saw near a fault stays undecided', () => {
   const op = { f: EXECUTION, value: { ending: 'hung', isNearFault: true } } as Op;
-  expect(upgradedOp(op).value).toMatchObject({
+  expect(opToFormat2(op).value).toMatchObject({
     ending: 'interrupted',
     excuse: { fault: 'a fault' },
   });

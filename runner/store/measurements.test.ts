@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
-import { composeMeasurements, type RecordedRun } from './compose-measurements.ts';
+import { composeMeasurements, type RecordedRun } from './measurements.ts';
 
 /** A minute in which a kill from second 20 to 30 stops all transfers until second 35. */
 function sampleRun(differs: Partial<RecordedRun> = {}): RecordedRun {
