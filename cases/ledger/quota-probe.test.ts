@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import { countNames } from '../../checker/counters.ts';
 import type { OpWith } from '../../checker/history.ts';
 import type { ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import { drain } from '../../runner/run/drain.ts';
@@ -57,7 +58,7 @@ describe('a default ledger run on v8.5.0', () => {
 test('the client sees the same spills and cancellations as the memory trackers', async () => {
   const run = await runLedger();
   const probes = probesOf(run);
-  expect(coverageOfResult(run).breaches).toMatchObject({
+  expect(countNames(run.result.pressure.map(({ outcome }) => outcome))).toMatchObject({
     spilled: probes.filter(({ value }) => (value?.diskBytes ?? 0) > 0).length,
     cancelled: probes.filter(({ value }) => value?.transaction === 'open').length,
   });

@@ -2,9 +2,15 @@
 import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
-import type { QuotaBreach } from './breaches.ts';
+import { countDuringFaults } from './during-faults.ts';
+import {
+  endingOfRecord,
+  isBreach,
+  type PressureRecord,
+  type RecordOutcome,
+} from './pressure-record.ts';
 
-/** Statements that exceeded a memory limit. On real servers: those that a client could observe. */
+/** Statements that reached their quota. On real servers: those that a client could observe. */
 export type BreachCounts = {
   /** All breaches, including those that were only throttled or logged, or that a fault ended. */
   readonly total: number;
@@ -25,13 +31,14 @@ export type BreachCounts = {
 };
 
 export function countBreaches(
-  breaches: readonly QuotaBreach[],
+  records: readonly PressureRecord[],
   faults: readonly FaultRecord[],
 ): BreachCounts {
+  const breaches = records.filter(isBreach);
   const outcomes = countNames(breaches.map(({ outcome }) => outcome));
   const { spilled = 0, cancelled = 0, interrupted = 0, panicked = 0 } = outcomes;
   const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
-  const throttled = breaches.filter((one) => one.outcome === 'completed' && one.wasThrottled);
+  const throttled = breaches.filter((one) => endingOfRecord(one) === 'throttled');
   return {
     total: breaches.length,
     spilled,
@@ -40,30 +47,30 @@ export function countBreaches(
     ...(throttled.length > 0 && { throttled: throttled.length }),
     interrupted,
     panicked,
-    duringFaults: countOverlapping(breaches, faults),
+    duringFaults: countDuringFaults(breaches, faults),
   };
 }
 
-/** Breaches during which a fault was active. One pass over both, since a long run has many. */
-function countOverlapping(
-  breaches: readonly QuotaBreach[],
-  faults: readonly FaultRecord[],
-): number {
-  const byStart = faults.toSorted((a, b) => b.atUs - a.atUs);
-  let latestEndUs = Number.NEGATIVE_INFINITY;
-  let count = 0;
-  for (const { fromUs, untilUs } of breaches.toSorted((a, b) => a.untilUs - b.untilUs)) {
-    for (let next = byStart.at(-1); next && next.atUs <= untilUs; next = byStart.at(-1)) {
-      latestEndUs = Math.max(latestEndUs, next.untilUs);
-      byStart.pop();
-    }
-    if (fromUs <= latestEndUs) count++;
-  }
-  return count;
+export type BreachesByOutcome = Readonly<Record<RecordOutcome, number>>;
+
+/** The number of breaches with each outcome, added to earlier counts. */
+export function countByOutcome(
+  records: readonly PressureRecord[],
+  earlier: BreachesByOutcome = {
+    spilled: 0,
+    cancelled: 0,
+    panicked: 0,
+    interrupted: 0,
+    completed: 0,
+  },
+): BreachesByOutcome {
+  const counts = { ...earlier };
+  for (const { outcome } of records.filter(isBreach)) counts[outcome]++;
+  return counts;
 }
 
 /** The breaches that are not those of the verification. */
-export function provokedBreaches(all: BreachCounts, own: BreachCounts): BreachCounts {
+export function otherBreaches(all: BreachCounts, own: BreachCounts): BreachCounts {
   const names = Object.keys(all) as (keyof BreachCounts)[];
   const rest = names.map((name) => [name, (all[name] ?? 0) - (own[name] ?? 0)]);
   return { ...all, ...Object.fromEntries(rest) };
@@ -86,24 +93,6 @@ export function outcomesWithoutPanic(breaches: BreachCounts): string[] {
           ...some(interrupted, 'ended by a fault or KILL'),
         ];
   return [...degradations(breaches), ...others];
-}
-
-/** What TiDB did to one recurring statement: `spilled 13 times, and was cancelled once`. */
-export function describeEndings(breaches: BreachCounts): string {
-  const { total, spilled, cancelled, panicked, throttled = 0, interrupted = 0 } = breaches;
-  const listed = (counts: Record<string, number>): string[] =>
-    Object.entries(counts).flatMap(([words, n]) =>
-      n > 0 ? `${words} ${n === 1 ? 'once' : `${count(n)} times`}` : [],
-    );
-  const drastic = listed({ spilled, 'was cancelled': cancelled, panicked });
-  const mild = listed({
-    'was throttled and then succeeded': throttled,
-    'completed in memory': total - throttled - interrupted,
-    'was ended by a fault or KILL': interrupted,
-  });
-  const endings = drastic.length > 0 ? drastic : mild;
-  const last = endings.pop();
-  return [...endings, endings.length > 0 ? `and ${last}` : last].join(', ');
 }
 
 /** If statements spilled only before their cancellation, that must not read like no spill. */

@@ -5,7 +5,13 @@ import { type Message, say } from '../../rules/message.ts';
 import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
 import type { CheckCollector } from '../check.ts';
 import { NO_SPACE } from '../errors/errors.ts';
-import { type Episode, type Episodes, isBreach, percentOf } from './quota-evidence.ts';
+import {
+  type Episode,
+  type Episodes,
+  percentOf,
+  reachedLimit,
+  reachedQuota,
+} from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
 import { objectionTo, recordOfStatement } from './simulated-record.ts';
 
@@ -135,8 +141,7 @@ export function checkOrder(collector: CheckCollector, { statements, version }: E
   // Before v7.6 a panic stops only its own worker, and the others go on triggering actions.
   const stopsAllWorkers = cancelsWithoutPanic(version);
   for (const statement of statements) {
-    if (statement.quota > 0 && statement.maxConsumed >= statement.quota)
-      collector.examined['quota.order.no-action']++;
+    if (reachedQuota(statement)) collector.examined['quota.order.no-action']++;
     if (statement.neglects > 0)
       blame(collector, statement, statement.endedUs, lateAction(statement));
     let cancelled = false;
@@ -146,7 +151,7 @@ export function checkOrder(collector: CheckCollector, { statements, version }: E
       if (action.action === 'cancel') cancelled = stopsAllWorkers;
     }
   }
-  return statements.filter(isBreach).length;
+  return statements.filter(reachedLimit).length;
 }
 
 function countAction(

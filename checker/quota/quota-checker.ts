@@ -3,12 +3,8 @@ import type { PickEvent } from '../../cluster/tidb/index.ts';
 import { CheckGuard } from '../../rules/guard.ts';
 import { BatchedCheck, runChecks, withFailure } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
-import {
-  type BreachesByOutcome,
-  breachesIn,
-  countByOutcome,
-  type QuotaBreach,
-} from './breaches.ts';
+import { type BreachesByOutcome, countByOutcome } from './breach-counts.ts';
+import type { PressureRecord } from './pressure-record.ts';
 import { QUOTA_CHECKS } from './quota.ts';
 import {
   type Episodes,
@@ -17,6 +13,7 @@ import {
   type QuotaEvidence,
   type StatementName,
 } from './quota-evidence.ts';
+import { endedRecords, lostRecords } from './simulated-pressure.ts';
 
 /** A worker may outlive its statement by an RPC timeout, and still report an action or a panic. */
 const LATE_EVENTS_US = 120_000_000;
@@ -36,7 +33,7 @@ export class QuotaChecker {
   readonly pending: MemoryEvents = emptyEvents();
   private readonly checks = QUOTA_CHECKS.map((check) => new BatchedCheck(check));
   private readonly guard = new CheckGuard();
-  private readonly settledBreaches: QuotaBreach[] = [];
+  private readonly settled: PressureRecord[] = [];
   private settledCounts = countByOutcome([]);
 
   constructor(private readonly version: Version) {}
@@ -49,9 +46,9 @@ export class QuotaChecker {
   private checkAll(events: MemoryEvents): void {
     const episodes = episodesOf({ ...this.version, ...events, measured: 0, audit: undefined });
     for (const check of this.checks) check.add(episodes);
-    const breaches = breachesIn(episodes);
-    for (const breach of breaches) this.settledBreaches.push(breach);
-    this.settledCounts = countByOutcome(breaches, this.settledCounts);
+    const records = [...endedRecords(episodes), ...lostRecords(episodes)];
+    for (const record of records) this.settled.push(record);
+    this.settledCounts = countByOutcome(records, this.settledCounts);
   }
 
   /** The results for all events so far. Never throws. */
@@ -65,17 +62,19 @@ export class QuotaChecker {
     );
   }
 
-  breaches(totals: Totals): QuotaBreach[] {
-    return [...this.settledBreaches, ...this.pendingBreaches(totals)];
+  /** @param isOver whether the run has ended, so that no statement is still running */
+  records(totals: Totals, isOver: boolean): PressureRecord[] {
+    const lost = isOver ? this.guard.run(() => lostRecords(this.episodes(totals))) : [];
+    return [...this.settled, ...this.pendingRecords(totals), ...(lost ?? [])];
   }
 
   /** The number of breaches by outcome. */
   counts(totals: Totals): BreachesByOutcome {
-    return countByOutcome(this.pendingBreaches(totals), this.settledCounts);
+    return countByOutcome(this.pendingRecords(totals), this.settledCounts);
   }
 
-  private pendingBreaches(totals: Totals): readonly QuotaBreach[] {
-    return this.guard.run(() => breachesIn(this.episodes(totals))) ?? [];
+  private pendingRecords(totals: Totals): readonly PressureRecord[] {
+    return this.guard.run(() => endedRecords(this.episodes(totals))) ?? [];
   }
 
   private episodes({ measured, audit }: Totals): Episodes {

@@ -61,9 +61,14 @@ export function episodesOf(evidence: QuotaEvidence): Episodes {
   return { ...evidence, statements };
 }
 
+export function reachedQuota({ quota, maxConsumed }: StatementEvent): boolean {
+  return quota > 0 && maxConsumed >= quota;
+}
+
 /** Whether a statement reached its quota, or triggered an action at its soft or server limit. */
-export function isBreach({ quota, maxConsumed, actions, picked }: StatementEvent): boolean {
-  return actions > 0 || picked || (quota > 0 && maxConsumed >= quota);
+export function reachedLimit(statement: Episode): boolean {
+  const { steps, picked } = statement;
+  return picked || reachedQuota(statement) || steps.some(({ action }) => action !== 'forced-spill');
 }
 
 /** `118 %`, rounded down. */

@@ -128,7 +128,7 @@ function outcomeOf(name: string, changes: Partial<QuotaEvidence>): string {
 describe('the contract of a quota', () => {
   it('is satisfied by a statement that degrades step by step and is cancelled cleanly', () => {
     expect(results({}).map(({ verdict }) => verdict)).toEqual(Array(9).fill('valid'));
-    expect(results({})[0]).toMatchObject({ examined: 1, unit: 'quota breach' });
+    expect(results({})[0]).toMatchObject({ examined: 1, unit: 'pressured statement' });
   });
 
   it('is exercised only for leaks where no statement exceeds its quota', () => {

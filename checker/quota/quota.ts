@@ -13,7 +13,7 @@ import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { isPanicError, NO_SPACE } from '../errors/errors.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
-import { type Episode, type Episodes, isBreach, nameOf } from './quota-evidence.ts';
+import { type Episode, type Episodes, nameOf, reachedLimit } from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
 import { checkServerLimit } from './server-limit.ts';
 import { objectionTo, recordOfPanic, recordOfStatement } from './simulated-record.ts';
@@ -135,7 +135,7 @@ function checkNoPanic(collector: CheckCollector, episodes: Episodes): number {
   if (accepted > 0) {
     collector.note = `${counted(accepted, 'statement')} ended in the known panic of ${version}`;
   }
-  return statements.filter((one) => isBreach(one) && !known.has(nameOf(one))).length;
+  return statements.filter((one) => reachedLimit(one) && !known.has(nameOf(one))).length;
 }
 
 /**

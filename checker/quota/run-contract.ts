@@ -1,17 +1,11 @@
 import { counted } from '../../base/counted.ts';
 import { ContractChecker, notExamined, type Sources } from '../contract/contract-checker.ts';
 import { CoverageMatrix, type MatrixCell } from '../contract/coverage-matrix.ts';
-import {
-  type ExecutionRecord,
-  hasDegraded,
-  isBreaching,
-  wroteToDisk,
-} from '../contract/execution.ts';
+import { type ExecutionRecord, hasDegraded } from '../contract/execution.ts';
 import type { ContractFinding, ContractViolation } from '../contract/finding.ts';
-import { judge } from '../contract/judge.ts';
 import { MEMORY_OPERATORS } from '../contract/operators.ts';
-import { isVerification } from '../ledger/ledger-ops.ts';
-import type { QuotaBreach } from './breaches.ts';
+import type { PressureAction, PressureRecord } from './pressure-record.ts';
+import { seenRecord } from './seen-pressure.ts';
 
 /** The findings of a run, and how much it has searched and seen. */
 export interface ContractSummary {
@@ -28,11 +22,15 @@ const ENOUGH_ATTEMPTS = 5;
 
 /** The quota contract over the executions of a run. */
 export class RunContract extends ContractChecker {
-  readonly breaches: QuotaBreach[] = [];
+  readonly pressure: PressureRecord[] = [];
   /** Whether a breach has ended in a session panic. */
   hasPanicked = false;
   /** Learns of each execution whose error a finding or its own disconnect explains. */
   onExplained: ((record: ExecutionRecord, fromUs: number, untilUs: number) => void) | undefined;
+  /** Takes the actions of an execution from the server's log, if that is read. */
+  loggedActions:
+    | ((record: ExecutionRecord, fromUs: number, untilUs: number) => PressureAction[])
+    | undefined;
   private hasDegraded = false;
   /** Executions that completed in memory, although they needed far more than their quota. */
   private unaffected = 0;
@@ -49,18 +47,9 @@ export class RunContract extends ContractChecker {
     this.matrix.add(record, violations, untilUs);
     this.hasDegraded ||= hasDegraded(record);
     if (isUnaffected(record)) this.unaffected++;
-    if (!isBreaching(record)) return;
-
-    // An expected panic is not among the violations, but is still counted.
-    const hasPanicked = judge(record).some(({ kind }) => kind === 'session panic');
-    this.hasPanicked ||= hasPanicked;
-    this.breaches.push({
-      fromUs,
-      untilUs,
-      outcome: hasPanicked ? 'panicked' : outcomeOf(record),
-      hasSpilled: wroteToDisk(record),
-      isOfVerification: isVerification(record.sql),
-    });
+    const seen = seenRecord(record, fromUs, untilUs, this.loggedActions?.(record, fromUs, untilUs));
+    if (seen !== undefined) this.pressure.push(seen);
+    this.hasPanicked ||= seen?.outcome === 'panicked';
   }
 
   /** Takes the result of an execution that has already been observed, compared with another. */
@@ -95,12 +84,6 @@ export class RunContract extends ContractChecker {
 
 function explainsError({ kind }: ContractViolation): boolean {
   return kind !== 'leak' && kind !== 'excess memory' && kind !== 'wrong result';
-}
-
-function outcomeOf({ ending }: ExecutionRecord): QuotaBreach['outcome'] {
-  return ending === 'spilled' || ending === 'cancelled' || ending === 'completed'
-    ? ending
-    : 'interrupted';
 }
 
 function isUnaffected(record: ExecutionRecord): boolean {

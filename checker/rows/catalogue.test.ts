@@ -14,7 +14,7 @@ const FACTS: RunFacts = {
   faults: [],
   effectiveFaults: [],
   downtime: undefined,
-  breaches: [],
+  pressure: [],
   errors: undefined,
   recovery: [],
 };

@@ -22,7 +22,7 @@ import type { VerdictKind } from '../checker.ts';
 import type { Counters } from '../counters.ts';
 import type { Figure } from '../figures.ts';
 import type { Op } from '../history.ts';
-import type { QuotaBreach } from '../quota/breaches.ts';
+import type { PressureRecord } from '../quota/pressure-record.ts';
 import type { Downtime, RecoveryPeriod } from '../recovery/summary.ts';
 import type { RowViolation } from './row-subject.ts';
 
@@ -79,7 +79,8 @@ export interface RunFacts {
   readonly downtime: readonly Downtime[] | undefined;
   /** What happened to regions; absent on real servers. */
   readonly regions?: RegionEvents | undefined;
-  readonly breaches: readonly QuotaBreach[];
+  /** In order of their start. */
+  readonly pressure: readonly PressureRecord[];
   readonly errors: ErrorSummary | undefined;
   readonly recovery: readonly RecoveryPeriod[];
   readonly measured: PerformanceSamples;

@@ -65,7 +65,7 @@
 export { bootTidb, ClusterFiles, type TidbShared, tidbShared } from './boot.ts';
 export { defineProbeTable } from './ddl/probe-table.ts';
 export { deadlockError, lockTimeoutError } from './lock-errors.ts';
-export type { ActionName, MemoryAction } from './memory/actions/action.ts';
+export type { ActionName, MemoryAction, SpillingOperator } from './memory/actions/action.ts';
 export { LogOnExceed, PanicOnExceed } from './memory/actions/last-action.ts';
 export { AllocationProbe, type ForcedEvent } from './memory/allocation-probe.ts';
 export type * from './memory/audit/audit-points.ts';

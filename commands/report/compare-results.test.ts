@@ -122,12 +122,15 @@ test.each([
 
 test('two ledgers with different quota probes compare how their verifications ended', () => {
   const stored = comparedRun(readStoredReport(join(home, OLD_RUNS[1])));
-  const side = (probe: string, cancelled: number, panicked: number, lengthUs: number) => ({
-    ...stored,
-    lengthUs,
-    setup: [{ name: 'quota-probe', value: probe, role: 'probe' } as const],
-    verification: { total: 20, spilled: 2, cancelled, panicked, duringFaults: 0 },
-  });
+  const side = (probe: string, cancelled: number, panicked: number, lengthUs: number) => {
+    const breaches = { total: 20, spilled: 2, cancelled, panicked, duringFaults: 0 };
+    return {
+      ...stored,
+      lengthUs,
+      setup: [{ name: 'quota-probe', value: probe, role: 'probe' } as const],
+      memory: { breaches, verification: breaches },
+    };
+  };
   const comparison = compareResults(side('on', 18, 0, 900), side('off', 0, 1, 300));
   const text = renderComparisonText(comparison, { colour: false, columns: 80 });
   expect(text).toContain('A: the verification spilled 2 times, and was cancelled 18 times');

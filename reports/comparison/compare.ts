@@ -2,7 +2,8 @@
 
 import type { Figure, FigureCondition } from '../../checker/figures.ts';
 import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
-import type { ComparedSide, ResultComparison } from '../model/comparison.ts';
+import { type PressureCounts, verificationEndings } from '../../checker/quota/pressure-counts.ts';
+import type { ComparedSide, ComparedVerification, ResultComparison } from '../model/comparison.ts';
 import { compareFailures, type FailuresOfResult } from './compare-failures.ts';
 import { compareFigures, type FigureRules, SIGNIFICANCE } from './compare-figures.ts';
 import { type TestedScope, whyNotShown } from './could-show.ts';
@@ -14,8 +15,8 @@ export interface ComparedResult extends FailuresOfResult, TestedScope {
   readonly side: ComparedSide;
   readonly setup: readonly SetupEntry[];
   readonly runs: readonly SampledRun[];
-  /** Only of a ledger run: the quota breaches of its verification. */
-  readonly verification?: BreachCounts | undefined;
+  /** Only of a ledger run: the counters of its memory. */
+  readonly memory?: PressureCounts | undefined;
 }
 
 export interface SetupEntry {
@@ -88,10 +89,16 @@ function noteOnWorkloads({ probe, length }: Record<FigureCondition, boolean>): s
 
 /** These counts need no test, and do not include the breaches that other queries provoke. */
 function verificationsOf(
-  { verification: a }: ComparedResult,
-  { verification: b }: ComparedResult,
+  { memory: a }: ComparedResult,
+  { memory: b }: ComparedResult,
 ): Pick<ResultComparison, 'verification'> {
-  return a && b && a.total + b.total > 0 ? { verification: { a, b } } : {};
+  if (!a?.verification || !b?.verification) return {};
+  if (a.verification.total + b.verification.total === 0) return {};
+  const sideOf = (counts: PressureCounts, breaches: BreachCounts): ComparedVerification => ({
+    ...breaches,
+    endings: verificationEndings(counts),
+  });
+  return { verification: { a: sideOf(a, a.verification), b: sideOf(b, b.verification) } };
 }
 
 function differencesOf(a: ComparedResult, b: ComparedResult) {

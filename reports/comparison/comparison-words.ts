@@ -6,7 +6,7 @@ import { formatSize } from '../../base/size.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { FigureUnit } from '../../checker/figures.ts';
-import { describeEndings } from '../../checker/quota/breach-counts.ts';
+import { describeEndings, hasDrasticEnding } from '../../checker/quota/pressure-words.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type {
   ComparedFailure,
@@ -116,9 +116,10 @@ export function describeVerifications(
   verification: NonNullable<ResultComparison['verification']>,
 ): string[] {
   return (['a', 'b'] as const).map((side) => {
-    const breaches = verification[side];
-    const endings = breaches.total === 0 ? 'stayed within its quota' : describeEndings(breaches);
-    return `${side.toUpperCase()}: the verification ${endings}`;
+    const { total, endings } = verification[side];
+    const hasFitted = total === 0 && !hasDrasticEnding(endings);
+    const words = hasFitted ? 'stayed within its quota' : describeEndings(endings);
+    return `${side.toUpperCase()}: the verification ${words}`;
   });
 }
 

@@ -1,4 +1,5 @@
 /** How the memory of statements approached the quota over a whole run. */
+import type { FirstEvents } from '../../checker/quota/pressure-counts.ts';
 import type { MemoryReport } from '../model/memory-report.ts';
 import { PANIC } from '../wording/panics.ts';
 
@@ -31,6 +32,8 @@ export interface Stage {
   readonly name: string;
   readonly action: string;
   readonly atUs: number;
+  /** Only of the ledger's verification: the size of its table. */
+  readonly rows?: number;
 }
 
 const STAGES: readonly (readonly [name: string, actions: readonly string[]])[] = [
@@ -45,4 +48,15 @@ export function stagesOf({ actions }: MemoryReport): Stage[] {
     const first = actions.find(({ action }) => kinds.includes(action));
     return first === undefined ? [] : { name, action: first.action, atUs: first.atUs };
   }).sort((a, b) => a.atUs - b.atUs);
+}
+
+/** The stages of a verification that has ended in panics, in order of time. */
+export function verificationStages({ spill, breach, cancel }: FirstEvents): Stage[] {
+  return [
+    spill ? { ...spill, name: 'spilled', action: 'spill' } : [],
+    breach ? { ...breach, name: 'exceeded its quota', action: 'breach' } : [],
+    cancel ? { ...cancel, name: 'panicked', action: PANIC } : [],
+  ]
+    .flat()
+    .sort((a, b) => a.atUs - b.atUs);
 }

@@ -1,20 +1,19 @@
 /** The ledger's verifications, each with when and how it ended. */
+import type { PressureEnding } from '../../checker/quota/pressure-record.ts';
 import type { VerificationUsage } from '../model/real-cluster.ts';
 import type { RunReport } from '../model/run-report.ts';
 import { panickedStatement } from '../wording/panics.ts';
 
-export type VerificationEnding = 'completed' | 'spilled' | 'panicked' | 'cancelled' | 'interrupted';
-
 export interface DrawnVerification extends Omit<VerificationUsage, 'ending' | 'endedUs'> {
   /** Several if the report does not tell them apart; the worst is the first. */
-  readonly endings: readonly [VerificationEnding, ...VerificationEnding[]];
+  readonly endings: readonly [PressureEnding, ...PressureEnding[]];
 }
 
 const ERRORS = ['panicked', 'cancelled', 'interrupted'] as const;
 
 /**
- * A report records every error of a verification as `cancelled`. Its counters say which kinds of
- * error there were.
+ * A report without the rows of its verifications has every error as `cancelled`. Its counters say
+ * which kinds of error there were.
  */
 export function drawnVerifications(
   report: Pick<RunReport, 'summary' | 'headline' | 'memory' | 'realCluster' | 'verificationUsage'>,
@@ -23,10 +22,10 @@ export function drawnVerifications(
   const breaches = coverage?.verificationBreaches ?? coverage?.breaches;
   const [worst = 'cancelled', ...others] = ERRORS.filter((ending) => breaches?.[ending]);
   const panickedAtUs = panickedStatement(report)?.beganUs;
-  const usages = report.realCluster?.verifications ?? report.verificationUsage ?? [];
+  const usages = report.verificationUsage ?? report.realCluster?.verifications ?? [];
   return usages.map(({ ending, endedUs, ...usage }) => {
     const drawn = { ...usage, atUs: endedUs ?? usage.atUs };
-    if (ending !== 'cancelled') return { ...drawn, endings: [ending] };
+    if (ending !== 'cancelled' || usage.rows !== undefined) return { ...drawn, endings: [ending] };
     return { ...drawn, endings: usage.atUs === panickedAtUs ? ['panicked'] : [worst, ...others] };
   });
 }

@@ -1,6 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FigureUnit } from '../../checker/figures.ts';
 import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
+import type { EndingCounts } from '../../checker/quota/pressure-counts.ts';
 import type { HarmSummary } from './failure-group.ts';
 
 /** Output of `report A B --json`. Every change is that from A to B. */
@@ -18,7 +19,7 @@ export interface ResultComparison {
   /** The failures of either result, the worst harm first. */
   readonly failures: readonly ComparedFailure[];
   /** Of two ledger runs: the quota breaches of the verification in each, if either had one. */
-  readonly verification?: { readonly a: BreachCounts; readonly b: BreachCounts };
+  readonly verification?: { readonly a: ComparedVerification; readonly b: ComparedVerification };
   /** Those that are worse or better come first, the largest change first. */
   readonly figures: readonly ComparedFigure[];
   /** Which figures are incomparable and why, and what was assumed; one sentence each. */
@@ -104,4 +105,10 @@ export interface ComparedFigure {
   readonly p?: number;
   /** What the samples support. */
   readonly result: FigureResult;
+}
+
+/** The quota breaches of a ledger's verification. */
+export interface ComparedVerification extends BreachCounts {
+  /** How all its executions ended, also those that stayed below the quota. */
+  readonly endings: EndingCounts;
 }

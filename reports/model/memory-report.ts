@@ -38,6 +38,8 @@ export interface WorstStatement
   readonly errorText?: string;
   /** Whether it is the one that the headline is about. */
   readonly isCulprit: boolean;
+  /** Otherwise, of which statements it has used the largest share of its quota. */
+  readonly isHighestAmong?: 'statements' | 'verifications';
   /** Its results with and without a quota; only if they were compared. */
   readonly answers?: readonly [limited: string, unlimited: string];
   /** Whether it leaked memory: it has ended, but bytes are still tracked. */

@@ -1,10 +1,11 @@
+import type { PressureEnding } from '../../checker/quota/pressure-record.ts';
 import type { ServerGrowth, ServerResource } from '../../rules/growth.ts';
 
 /** The state of real servers during a run, as far as it shows from outside. */
 export interface RealClusterReport {
   readonly samples: readonly ClusterSample[];
-  /** The ledger's verifications of the whole table. A long run keeps an even sample. */
-  readonly verifications: readonly VerificationUsage[];
+  /** Only in reports without `verificationUsage`. */
+  readonly verifications?: readonly VerificationUsage[];
   /** Only of servers that Wavetank has started. A long run keeps an even sample. */
   readonly resources?: readonly ResourceSample[];
 }
@@ -113,11 +114,13 @@ export interface StoreShare {
 }
 
 export interface VerificationUsage {
-  /** When it began if `endedUs` is present, and on real servers when it ended. */
+  /** When it began if `endedUs` is present, and otherwise when it ended. */
   readonly atUs: number;
-  /** Absent on real servers, and in the reports of earlier releases. */
   readonly endedUs?: number;
-  readonly ending: 'completed' | 'spilled' | 'cancelled';
+  /** In a report without `rows`, `cancelled` stands for any error. */
+  readonly ending: PressureEnding;
+  /** The rows of the ledger when it began. */
+  readonly rows?: number;
   /** 0 if it had none. */
   readonly quotaBytes: number;
   /** Absent if the statement summary did not show it. */

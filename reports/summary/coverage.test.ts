@@ -31,13 +31,13 @@ test.each([
 const MIXED = { ...NO_BREACH, total: 50, spilled: 20, cancelled: 21, interrupted: 6 };
 
 test.each([
-  [{ total: 0 }, 'all provoked, none from the verification'],
+  [{ total: 0 }, 'none from the verification'],
   [
     { total: 9, spilled: 5, cancelled: 4 },
-    '9 from the verification (5 spilled, 4 cancelled), 41 provoked',
+    '9 from the verification (5 spilled, 4 cancelled), 41 from other statements',
   ],
   [MIXED, 'all from the verification'],
-])("the verification's own breaches are told from provoked ones: %#", (own, causes) => {
+])("the verification's own breaches are told from the others: %#", (own, causes) => {
   const verificationBreaches = { ...NO_BREACH, ...own };
   expect(
     describeCoverage({ ...LEDGER, unknownCommits: 3, breaches: MIXED, verificationBreaches }),

@@ -49,8 +49,8 @@ function describeBreaches(
 }
 
 function describeCauses(total: number, own: BreachCounts): string {
-  if (own.total === 0) return 'all provoked, none from the verification';
+  if (own.total === 0) return 'none from the verification';
   if (own.total === total) return 'all from the verification';
   const outcomes = describeOutcomes(own);
-  return `${count(own.total)} from the verification (${outcomes}), ${count(total - own.total)} provoked`;
+  return `${count(own.total)} from the verification (${outcomes}), ${count(total - own.total)} from other statements`;
 }

@@ -2,7 +2,7 @@
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultCounters } from '../../checker/rows/faults.ts';
-import type { MemoryCounters } from '../../checker/rows/memory.ts';
+import { describeGrowth, type MemoryCounters } from '../../checker/rows/memory.ts';
 import { describeSums, type MoneyCounters } from '../../checker/rows/money.ts';
 import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
@@ -37,7 +37,8 @@ export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = 
     const { name, lines } = row;
     if (!tiles.some((tile) => tile.name === name)) return [row];
     // The chart of the verifications shows how they have outgrown their quota.
-    const isCharted = name === 'memory' && Boolean(all.memory?.verification?.total);
+    const isCharted =
+      name === 'memory' && all.memory !== undefined && describeGrowth(all.memory).length > 0;
     return isCharted ? [] : [{ name, lines: lines.slice(1) }];
   });
   return { tiles, remarks: remarks.filter(({ lines }) => lines.length > 0) };

@@ -37,7 +37,13 @@ function textOf(checks: ReportedCheck[], changes: CoverageCounters = {}, verbose
 test('six valid hours say in words what was shown, and what was not checked', () => {
   const verification = { ...breaches, total: 40, spilled: 13, cancelled: 19 };
   const changes = {
-    memory: { breaches, verification, ledgers: 1, outgrown: 1, outgrownAtUs: 83_000_000 },
+    memory: {
+      breaches,
+      verification,
+      ledgers: 1,
+      outgrown: 1,
+      first: { breach: { runs: 1, atUs: 83_000_000, rows: 3022 } },
+    },
     faults: {
       effective: 63,
       downtime: countDowntime([
@@ -51,7 +57,7 @@ test('six valid hours say in words what was shown, and what was not checked', ()
   expect(textOf(checks, changes).split('\n')).toEqual([
     'money        ✓ conserved in 67,259 transfers',
     'memory       ✓ no session panic in 2,247 quota breaches',
-    '             the verification outgrew its quota after 1 min 23 s:',
+    '             the verification outgrew its quota at 3,022 rows (1 min 23 s):',
     '             it spilled 13 times, and was cancelled 19 times',
     'faults       63 injected; the longest downtime was 46 s, when PD was paused',
     'recovery     ✓ throughput returned after the faults',
@@ -69,8 +75,8 @@ test("only --verbose has the breakdowns, such as the verification's own breaches
   const [brief, verbose] = [textOf([], changes), textOf([], changes, true).replace(/\s+/g, ' ')];
   for (const detail of [
     'all balances were summed 863 times',
-    '4 by the verification: 3 spilled, 1 cancelled',
-    '1,865 by queries that are meant to exceed their quota: 767 spilled, 1,098 cancelled',
+    '4 breaches by the verification: 3 spilled, 1 cancelled',
+    '1,865 breaches by other statements: 767 spilled, 1,098 cancelled',
     '1 planned fault had no effect 2 fault points fired',
     'errors 15,000 errors caused by faults',
   ]) {

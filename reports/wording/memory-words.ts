@@ -2,6 +2,7 @@ import { bytes } from './wording.ts';
 
 /** At its last token, TiDB's rate limit "delegates" the breach to the next action. */
 export function nameOfAction(action: string): string {
+  if (action === 'forced-spill') return 'forced spill';
   return action === 'delegate' ? 'rate-limit exhausted' : action;
 }
 

@@ -3,6 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatCommand } from '../../base/format-command.ts';
+import { sessionPanicsIn } from '../../checker/quota/pressure-counts.ts';
 import type { MemoryCounters } from '../../checker/rows/memory.ts';
 import type { WorstStatement } from '../model/memory-report.ts';
 import type { RunReport } from '../model/run-report.ts';
@@ -11,9 +12,15 @@ import type { RunSummary } from '../model/run-summary.ts';
 /** The name that a report gives to a `cancel` action that ended in a session panic. */
 export const PANIC = 'panic';
 
+export function memoryCountersOf({
+  counters,
+}: Pick<RunSummary, 'counters'>): MemoryCounters | undefined {
+  return (counters as { memory?: MemoryCounters } | undefined)?.memory;
+}
+
 /** `131 session panics`; empty if there was none. */
-export function describePanics({ coverage }: RunSummary): string {
-  const panics = coverage?.breaches.panicked ?? 0;
+export function describePanics(summary: RunSummary): string {
+  const panics = sessionPanicsIn(memoryCountersOf(summary));
   return panics === 0 ? '' : counted(panics, 'session panic');
 }
 
@@ -28,9 +35,10 @@ export function arePanicsExpected({ verdict, checks }: RunSummary): boolean {
  * Each quota action, and how often it was taken. TiDB counts a panic as a `cancel` action, once for
  * every worker that it stops. If there are panics, both are therefore counted by statement.
  */
-export function actionCounts({ memory, coverage }: RunSummary): [action: string, times: number][] {
-  const actions = Object.entries(memory?.actions ?? {});
-  const { panicked = 0, cancelled = 0 } = coverage?.breaches ?? {};
+export function actionCounts(summary: RunSummary): [action: string, times: number][] {
+  const actions = Object.entries(summary.memory?.actions ?? {});
+  const counters = memoryCountersOf(summary);
+  const [panicked, cancelled] = [sessionPanicsIn(counters), counters?.breaches.cancelled ?? 0];
   if (panicked === 0) return actions;
   const milder = actions.filter(([action]) => action !== 'cancel');
   if (cancelled > 0) milder.push(['cancel', cancelled]);
@@ -83,8 +91,7 @@ export function hasMetKnownPanic({
   counters,
   violations = [],
 }: Pick<RunSummary, 'verdict' | 'violations'> & Partial<Pick<RunSummary, 'counters'>>): boolean {
-  const { panicked = 0 } =
-    (counters as { memory?: MemoryCounters } | undefined)?.memory?.breaches ?? {};
+  const panicked = sessionPanicsIn(memoryCountersOf({ counters: counters ?? {} }));
   const hasOtherPanic = violations.some(({ rule }) => rule === 'quota.no-panic');
   return verdict === 'valid' && panicked > 0 && !hasOtherPanic;
 }

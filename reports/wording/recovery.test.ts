@@ -25,7 +25,7 @@ function countsAfterKill(requestSeconds: readonly number[]) {
 describe('the recovery line', () => {
   it('gives the time that requests waited, not the time that idle regions had no leader', () => {
     expect(describeLeaderWaits(countsAfterKill([11, 15]))).toBe(
-      'requests waited for 1 of 2 leader elections (11 s)',
+      'requests waited for 1 of 2 leader elections (11 s), the rest were in idle regions',
     );
   });
 

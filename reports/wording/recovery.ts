@@ -17,7 +17,8 @@ export function describeLeaderWaits({
   if (waits === undefined) return `${elections} after a store failure`;
   if (waits.count === 0) return `${elections} in idle regions, no request waited`;
   const which = waits.count === leaderless.count ? '' : `${count(waits.count)} of `;
-  return `requests waited for ${which}${elections} (${durationRange(waits)})`;
+  const others = which === '' ? '' : ', the rest were in idle regions';
+  return `requests waited for ${which}${elections} (${durationRange(waits)})${others}`;
 }
 
 /** `1 TSO outage (6.3 s)`. */

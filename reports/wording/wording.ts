@@ -76,9 +76,9 @@ export function factor(ratio: number): string {
   return `${ratio < 1 ? Number(ratio.toPrecision(1)) : count(Math.round(ratio))}×`;
 }
 
-/** `40 returned a total, 1 ended with an error`. "Failed" would suggest a wrong total. */
+/** `40 returned a total, 1 ended by a fault or a memory limit`. "Failed" would suggest a wrong total. */
 export function describeVerifications({ ok, failed }: RunSummary['verifications']): string {
-  const errors = failed === 0 ? '' : `, ${count(failed)} ended with an error`;
+  const errors = failed === 0 ? '' : `, ${count(failed)} ended by a fault or a memory limit`;
   return `${count(ok)} returned a total${errors}`;
 }
 

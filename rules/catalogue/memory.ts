@@ -6,14 +6,14 @@ export const QUOTA_RULES = declareRules(
   {
     'quota.no-panic': {
       text: 'a memory quota ends a statement with an error, not with a panic or a lost session',
-      unit: 'quota breach',
+      unit: 'pressured statement',
       subject: 'quota-breach',
       harm: 'crash',
       skips: 'it ended in the known panic, with --known-panic=expect',
     },
     'quota.order': {
       text: 'a statement is throttled, then spills to disk, and only then is cancelled',
-      unit: 'quota breach',
+      unit: 'pressured statement',
       subject: 'action-order',
     },
     'quota.order.no-action': {
@@ -157,23 +157,23 @@ export const CLIENT_QUOTA_RULES = declareRules(
     },
     'quota.no-leak.files': {
       text: 'a statement leaves no temporary file behind',
-      unit: 'quota breach',
+      unit: 'pressured statement',
       harm: 'leak',
     },
     'quota.no-leak.goroutines': {
       text: 'a statement leaves no goroutine behind',
-      unit: 'quota breach',
+      unit: 'pressured statement',
       harm: 'leak',
     },
     'memory.searched': {
       text: 'the search exceeded a quota, and did not end early',
-      unit: 'quota breach',
+      unit: 'pressured statement',
       subject: 'memory-search',
       skips: 'the statement failed without pressure, or a fault interrupted its preparation',
     },
     'quota.sweep-complete': {
       text: 'the sweep exceeded a quota, and did not end early',
-      unit: 'quota breach',
+      unit: 'pressured statement',
       subject: 'quota-sweep',
     },
   },

@@ -52,7 +52,7 @@ export function comparedRun(report: RunReport): ComparedResult {
       return { check, cause, violations: own, harms: harmsOf([own]), count: 1 };
     }),
     expected: violations.filter(({ isExpected }) => isExpected),
-    verification: (summary.counters[MEMORY.name] as MemoryCounters | undefined)?.verification,
+    memory: summary.counters[MEMORY.name] as MemoryCounters | undefined,
     runs: [{ seed, case: summary.case, figures: figuresOf(summary.counters) }],
   };
 }

@@ -92,7 +92,7 @@ export class ActiveRun {
   }
 
   /** The result so far, without the checks. */
-  outcome(): Omit<PhasesResult, 'checks' | 'breaches' | 'crashed'> {
+  outcome(): Omit<PhasesResult, 'checks' | 'pressure' | 'crashed'> {
     const { cluster, target, embedding, generator, plan } = this.input;
     const faults = this.injector?.records(cluster.nowUs()) ?? [];
     const ofTarget = target.outcome(faults, this.waits, this.injector?.pairs ?? []);
@@ -129,7 +129,7 @@ export class ActiveRun {
     return {
       ...outcome,
       phases: this.phases.map(untilNow),
-      breaches: this.checker.breaches(),
+      pressure: this.checker.pressure(false),
       contract: this.checker.contractSummary(),
       checks: this.live.provisionalChecks(),
       crashed: false,

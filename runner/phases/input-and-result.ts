@@ -6,7 +6,8 @@ import type { TargetContext } from '../../cases/shared/target-context.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Invocation, Op, Origin } from '../../checker/history.ts';
-import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { BreachesByOutcome } from '../../checker/quota/breach-counts.ts';
+import type { PressureRecord } from '../../checker/quota/pressure-record.ts';
 import type { ContractSummary } from '../../checker/quota/run-contract.ts';
 import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
@@ -18,11 +19,7 @@ import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { FaultPlan, FaultSource } from '../../nemesis/plan/plan.ts';
-import type {
-  RealClusterReport,
-  ServersSummary,
-  VerificationUsage,
-} from '../../reports/model/real-cluster.ts';
+import type { RealClusterReport, ServersSummary } from '../../reports/model/real-cluster.ts';
 import type {
   LogLine,
   Outage,
@@ -193,15 +190,14 @@ export interface PhasesResult {
   readonly tally: Tally;
   /** The checks that count for the rows of the result. */
   readonly catalogue: CatalogueChecks;
-  readonly breaches: readonly QuotaBreach[];
+  /** The statements under memory pressure, in order of their start. */
+  readonly pressure: readonly PressureRecord[];
   /** Only on real TiDB servers, and of the case `memory`. */
   readonly contract?: ContractSummary | undefined;
   readonly errors?: ErrorSummary | undefined;
   /** Absent on real servers. */
   readonly counters?: ClusterCounters;
   readonly memory?: MemoryUsage;
-  /** Of a simulation; real servers have theirs in `ofServers`. */
-  readonly verificationUsage?: readonly VerificationUsage[];
   /** The leader history, if a region or PD invariant was violated. */
   readonly scene?: Scene | undefined;
   readonly truth?: Truth;

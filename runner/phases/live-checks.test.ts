@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineCheck, runCheck } from '../../checker/check.ts';
 import { symptom } from '../../checker/evidence-parts.ts';
-import { countByOutcome } from '../../checker/quota/breaches.ts';
+import { countByOutcome } from '../../checker/quota/breach-counts.ts';
 import { LiveChecks } from './live-checks.ts';
 
 type SubRule = 'quota.order.no-action' | 'quota.order.cancel-last';

@@ -1,6 +1,6 @@
 import { failureIn, runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
+import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breach-counts.ts';
 import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
 import type { RunState } from './input-and-result.ts';
 import type { RunChecker } from './run-checker.ts';

@@ -1,3 +1,4 @@
+import { capabilitiesOf } from '../../cases/index.ts';
 import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
@@ -6,12 +7,10 @@ import { withKnownResponses } from '../../checker/contract/known-defects.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { asIndeterminate, type HistoryCut, OpenInvocations } from '../../checker/invocations.ts';
+import { LedgerRows } from '../../checker/ledger/ledger-rows.ts';
 import { PROGRESS_CHECK } from '../../checker/progress.ts';
-import {
-  type BreachesByOutcome,
-  countByOutcome,
-  type QuotaBreach,
-} from '../../checker/quota/breaches.ts';
+import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breach-counts.ts';
+import type { PressureRecord } from '../../checker/quota/pressure-record.ts';
 import { type ContractSummary, RunContract } from '../../checker/quota/run-contract.ts';
 import { CatalogueChecks } from '../../checker/rows/catalogue-checks.ts';
 import { HEALED_CHECK } from '../../checker/run-checks.ts';
@@ -49,6 +48,7 @@ export abstract class RunChecker {
   private cut: HistoryCut | undefined = undefined;
   readonly catalogue = new CatalogueChecks();
   readonly timestamps: TimestampChecker | undefined;
+  private readonly ledgerRows: LedgerRows | undefined;
   protected abstract contract: RunContract | undefined;
   /** Only if the number of replicas is known. */
   readonly quorum: QuorumProgress | undefined;
@@ -63,6 +63,9 @@ export abstract class RunChecker {
     const { reports } = input;
     this.history = new GuardedChecker(input.case.checker(), input.case.name);
     this.timestamps = input.case.keys && new TimestampChecker(input.case.keys);
+    this.ledgerRows = capabilitiesOf(input.case.name).verifiesTransfers
+      ? new LedgerRows()
+      : undefined;
     this.quorum = reports?.cluster.replicas
       ? new QuorumProgress(reports.periods, quorumBoundUs)
       : undefined;
@@ -76,7 +79,8 @@ export abstract class RunChecker {
   abstract settle(nowUs: number): void;
   /** The checks that can fail while the run goes on. A violation among them is final. */
   abstract soFar(): CheckResult[];
-  abstract breaches(): readonly QuotaBreach[];
+  /** @param isOver whether the run has ended, so that no statement is still running */
+  protected abstract pressureRecords(isOver: boolean): readonly PressureRecord[];
   abstract contractSummary(): ContractSummary | undefined;
   /** The checks of the run itself, of the quota, and of the case. */
   abstract conclude(end: PhasesEnd): CheckResult[];
@@ -102,10 +106,16 @@ export abstract class RunChecker {
     this.history.observe(op);
     this.catalogue.observe(op);
     this.timestamps?.observe(op);
+    this.ledgerRows?.observe(op);
+  }
+
+  pressure(isOver: boolean): readonly PressureRecord[] {
+    const records = this.pressureRecords(isOver).toSorted((a, b) => a.fromUs - b.fromUs);
+    return this.ledgerRows?.addTo(records) ?? records;
   }
 
   breachCounts(): BreachesByOutcome {
-    return countByOutcome(this.breaches());
+    return countByOutcome(this.pressureRecords(false));
   }
 
   /** Whether the cluster has gone on after an expected violation of an invariant. */

@@ -86,7 +86,7 @@ async function checkFinishedRun(run: ActiveRun, ending: PhaseEnding): Promise<Ph
   return checker.finalResult({
     ...outcome,
     crashed: ending.crashed,
-    breaches: checker.breaches(),
+    pressure: checker.pressure(true),
     interrupted: ending.interrupted ?? (isComplete && earlyEnd?.reason === 'interrupt'),
     aborted: ending.interrupted === true,
     contract: checker.contractSummary(),

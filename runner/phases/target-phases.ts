@@ -31,5 +31,5 @@ export interface TargetPhases {
 
 export type TargetOutcome = Pick<
   PhasesResult,
-  'hash' | 'counters' | 'memory' | 'verificationUsage' | 'truth' | 'build' | 'outages' | 'ofServers'
+  'hash' | 'counters' | 'memory' | 'truth' | 'build' | 'outages' | 'ofServers'
 >;

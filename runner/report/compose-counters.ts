@@ -1,5 +1,4 @@
-import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
-import { loadedRows } from '../../cases/ledger/ledger-options.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { checkRule } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Counters } from '../../checker/counters.ts';
@@ -16,6 +15,7 @@ import type { SituationName } from '../../rules/situations.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { composeMeasurements } from '../store/measurements.ts';
+import { usageOf } from './compose-memory.ts';
 
 /** Asks each check for its counters. One that throws becomes unknown. */
 export function composeCounters(
@@ -48,7 +48,7 @@ export function checkRequired(
 }
 
 function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
-  const { tally, faults, nodes, waits, breaches, errors, recovery = [] } = result;
+  const { tally, faults, nodes, waits, pressure, errors, recovery = [] } = result;
   const effectiveFaults = faults.filter(countsAsFault);
   const hasDowntime = waits && effectiveFaults.length > 0 && !waitsByDesign(options);
   const hasLedger = capabilitiesOf(options.case).verifiesTransfers;
@@ -64,13 +64,14 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
         : undefined,
     downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
     regions: result.counters && regionEventsOf(result.counters),
-    breaches,
+    pressure,
     errors,
     recovery,
-    measured: composeMeasurements(
-      { ...result, realCluster: result.ofServers?.cluster },
-      hasLedger ? loadedRows(ledgerOptions(options)) : 0,
-    ),
+    measured: composeMeasurements({
+      ...result,
+      realCluster: result.ofServers?.cluster,
+      verificationUsage: pressure.filter(({ isVerification }) => isVerification).map(usageOf),
+    }),
   };
 }
 

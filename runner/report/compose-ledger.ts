@@ -8,6 +8,7 @@ import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows, pastTransfers } from '../../cases/ledger/ledger-options.ts';
+import { isBreach } from '../../checker/quota/pressure-record.ts';
 import type { NextCommand } from '../../reports/model/run-report.ts';
 import { FROM_REACHED_AGE } from '../../reports/summary/standing.ts';
 import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
@@ -53,11 +54,13 @@ export function fromReachedAge(options: RunOptions, result: PhasesResult): NextC
 /** A simulated run on the version of the issue, if the quota has cancelled a verification. */
 export function onIssueVersion(
   options: RunOptions,
-  { breaches }: PhasesResult,
+  { pressure }: PhasesResult,
   planFile: string,
 ): NextCommand[] {
   const { version: profile, onItsVersion: purpose } = KNOWN_ISSUE;
-  const wasCancelled = breaches.some((one) => one.isOfVerification && one.outcome === 'cancelled');
+  const wasCancelled = pressure.some(
+    (one) => one.isVerification && isBreach(one) && one.outcome === 'cancelled',
+  );
   if (!wasCancelled || options.profile === profile) return [];
   // That version also lacks some of the styles.
   const hasAll = shownSettings(options).every(

@@ -1,8 +1,13 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import { LEDGER_F, type ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
+import {
+  isVerification,
+  LEDGER_F,
+  type ReaderQueryValue,
+} from '../../checker/ledger/ledger-ops.ts';
 import { withoutHash } from '../../checker/ledger/query-result.ts';
+import { endingOfRecord, type PressureRecord } from '../../checker/quota/pressure-record.ts';
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/checks/memory/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
@@ -11,6 +16,7 @@ import type {
   TrackedBytes,
   WorstStatement,
 } from '../../reports/model/memory-report.ts';
+import type { VerificationUsage } from '../../reports/model/real-cluster.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { fairSample } from './fair-sample.ts';
@@ -52,15 +58,35 @@ export function composeMemory(
   const actionsMeasured = Object.values(usage.counts).reduce((sum, count) => sum + count, 0);
   const report = { quota, levelUs: LEVEL_US, levels, actions, actionsMeasured };
   if (worst === undefined) return report;
-  const blame = { isCulprit: suspect !== undefined, isLeft, ...(answers && { answers }) };
+  const among = isVerification(worst.sql) ? 'verifications' : 'statements';
+  const blame = {
+    isCulprit: suspect !== undefined,
+    isLeft,
+    ...(suspect === undefined && ({ isHighestAmong: among } as const)),
+    ...(answers && { answers }),
+  };
   return { ...report, worst: { ...worstOf(worst, usage, logs), ...blame } };
 }
 
-export function sampledVerifications({
-  verificationUsage: all = [],
-}: Pick<RunReport, 'verificationUsage'>): Pick<RunReport, 'verificationUsage'> {
+/** The verifications for the chart: all of a short run, and of a long one a sample. */
+export function sampledVerifications(
+  pressure: readonly PressureRecord[],
+): Pick<RunReport, 'verificationUsage'> {
+  const all = pressure.filter(({ isVerification }) => isVerification);
   if (all.length === 0) return {};
-  return { verificationUsage: fairSample(all, ({ ending }) => ending, VERIFICATIONS) };
+  return { verificationUsage: fairSample(all, endingOfRecord, VERIFICATIONS).map(usageOf) };
+}
+
+export function usageOf(record: PressureRecord): VerificationUsage {
+  const { fromUs, untilUs, quotaBytes, peakBytes, rows } = record;
+  return {
+    atUs: fromUs,
+    endedUs: untilUs,
+    ending: endingOfRecord(record),
+    quotaBytes,
+    ...(peakBytes !== undefined && { memoryBytes: peakBytes }),
+    ...(rows !== undefined && { rows }),
+  };
 }
 
 /** The report lists a kill by the server memory limit like any other action. */

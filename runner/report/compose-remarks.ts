@@ -1,4 +1,5 @@
 import { cancelsWithoutPanic } from '../../base/releases.ts';
+import { isBreach } from '../../checker/quota/pressure-record.ts';
 import { MONEY } from '../../checker/rows/money.ts';
 import { isSubjectOf } from '../../checker/rows/row-subject.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
@@ -11,15 +12,13 @@ import { describeLoaded } from './compose-ledger.ts';
 import type { ReportInput } from './report-input.ts';
 
 export function composeRemarks(run: ReportInput): Remarks {
-  const { outages, faults, breaches, ofServers } = run.result;
+  const { outages, faults, pressure, ofServers } = run.result;
   const idle = faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
-  const memory = breaches.length === 0 && probeHint(run);
-  const outgrown = breaches.find(({ isOfVerification }) => isOfVerification);
+  const memory = !pressure.some(isBreach) && probeHint(run);
   const loaded = describeLoaded(run.options, run.result);
   return {
     ...(loaded && { loaded }),
     ...(memory && { memory }),
-    ...(outgrown && { outgrownAtUs: outgrown.fromUs }),
     faults: [
       ...(outages === undefined ? [] : [describeOutages(outages)]),
       ...(idle === undefined || ofServers ? [] : [`${idle.hit} had no effect (${idle.note})`]),

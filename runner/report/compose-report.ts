@@ -122,7 +122,7 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     ...(result.outages === undefined ? {} : { outages: result.outages }),
     ...(result.ofServers?.cluster && { realCluster: result.ofServers.cluster }),
     series: result.series,
-    ...sampledVerifications(result),
+    ...sampledVerifications(result.pressure),
     ...(memory === undefined ? {} : { memory }),
     ...(result.contract && { contract: { ...result.contract, findings, origin } }),
     checks: result.checks.map((check) =>

@@ -1,5 +1,6 @@
+import { sessionPanicsIn } from '../../checker/quota/pressure-counts.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { PANIC, panickedStatement } from '../../reports/wording/panics.ts';
+import { memoryCountersOf, PANIC, panickedStatement } from '../../reports/wording/panics.ts';
 
 /**
  * TiDB's action is called `cancel` whether it ends in a typed error or in a session panic. This
@@ -9,8 +10,8 @@ import { PANIC, panickedStatement } from '../../reports/wording/panics.ts';
 export function markPanics(report: RunReport): RunReport {
   const { memory, sequence, summary } = report;
   if (memory === undefined) return report;
-  const { panicked = 0, cancelled = 0 } = summary.coverage?.breaches ?? {};
-  const areAll = panicked > 0 && cancelled === 0;
+  const counters = memoryCountersOf(summary);
+  const areAll = sessionPanicsIn(counters) > 0 && counters?.breaches.cancelled === 0;
   const culprit = panickedStatement(report);
   if (!areAll && culprit === undefined) return report;
   const isPanic = (action: string, node: string, atUs: number): boolean => {

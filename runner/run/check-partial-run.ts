@@ -171,7 +171,7 @@ async function checkHistory(
     hash: '',
     crashed: false,
     series: series.until(simulatedUs),
-    breaches: quota.breaches,
+    pressure: quota.pressure,
     contract: quota.summary(undefined),
     checks: [
       runCheck(COMPLETE_CHECK, { phases: 0, abortReason }),

@@ -5,8 +5,9 @@ import { type CheckResult, violationsOf } from '../../checker/checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { HealingJudge } from '../../checker/healing/judge.ts';
 import type { Op } from '../../checker/history.ts';
-import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { BreachesByOutcome } from '../../checker/quota/breach-counts.ts';
 import { comparisonIn } from '../../checker/quota/from-history.ts';
+import type { PressureRecord } from '../../checker/quota/pressure-record.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import { type ContractSummary, RunContract } from '../../checker/quota/run-contract.ts';
@@ -113,8 +114,8 @@ export class SimulatedChecker extends RunChecker {
     this.cluster.memory().pinLatest();
   }
 
-  breaches(): readonly QuotaBreach[] {
-    return this.quota.breaches(this.cluster.memory());
+  protected pressureRecords(isOver: boolean): readonly PressureRecord[] {
+    return this.quota.records(this.cluster.memory(), isOver);
   }
 
   override breachCounts(): BreachesByOutcome {

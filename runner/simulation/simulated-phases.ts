@@ -1,8 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { VERIFY } from '../../cases/ledger/ledger-sql.ts';
-import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
-import type { VerificationUsage } from '../../reports/model/real-cluster.ts';
 import type { TargetPhases } from '../phases/target-phases.ts';
 import { SimulatedChecker } from './simulated-checker.ts';
 
@@ -13,7 +11,7 @@ const COVERED_TSO_LEAD_US = 30 * SECOND_US;
 
 /** @param isAudited false for an application, whose run tests only the application */
 export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): TargetPhases {
-  const verificationUsage = watchVerifications(cluster.memory());
+  cluster.memory().follow(VERIFY);
   return {
     checker: (input, schemaLog) => new SimulatedChecker(input, schemaLog, cluster, isAudited),
     async afterSetup() {},
@@ -38,22 +36,8 @@ export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): 
     outcome: (_faults, _waits, faultPairs) => ({
       counters: { ...cluster.counters(), faultPairs },
       memory: cluster.memory(),
-      verificationUsage,
       truth: cluster.truth,
       hash: cluster.hash(),
     }),
   };
-}
-
-/** The returned list grows with the run. A verification that a fault has ended is left out. */
-function watchVerifications(memory: MemoryUsage): readonly VerificationUsage[] {
-  const usage: VerificationUsage[] = [];
-  memory.watchStatements((statement) => {
-    const { sql, beganUs, endedUs, quota, maxConsumed, maxDisk, actions, errorText } = statement;
-    if (sql !== VERIFY || (errorText !== undefined && actions === 0)) return;
-    const success = maxDisk > 0 ? 'spilled' : 'completed';
-    const ending = errorText === undefined ? success : 'cancelled';
-    usage.push({ atUs: beganUs, endedUs, ending, quotaBytes: quota, memoryBytes: maxConsumed });
-  });
-  return usage;
 }

@@ -26,16 +26,16 @@ function sampleRun(differs: Partial<RecordedRun> = {}): RecordedRun {
 }
 
 test('the load is that of the most frequent operation, outside faults and their aftermath', () => {
-  const { load } = composeMeasurements(sampleRun(), 0);
+  const { load } = composeMeasurements(sampleRun());
   expect(load).toEqual(new Array(15).fill({ perSecond: 10, latencyUs: 7000 }));
 });
 
 test('a verification has the rows of its time, unless a limit has restricted its memory', () => {
   const verificationUsage = [
-    { atUs: 9.5 * SECOND_US, ending: 'completed', quotaBytes: 8000, memoryBytes: 5000 },
-    { atUs: 50 * SECOND_US, ending: 'completed', quotaBytes: 8000, memoryBytes: 8000 },
+    { atUs: 9.5 * SECOND_US, ending: 'completed', quotaBytes: 8000, memoryBytes: 5000, rows: 300 },
+    { atUs: 50 * SECOND_US, ending: 'completed', quotaBytes: 8000, memoryBytes: 8000, rows: 400 },
   ] as const;
-  expect(composeMeasurements(sampleRun({ verificationUsage }), 100).verifications).toEqual([
+  expect(composeMeasurements(sampleRun({ verificationUsage })).verifications).toEqual([
     { bytes: 5000, rows: 300 },
     { bytes: 8000, rows: undefined },
   ]);
@@ -45,7 +45,7 @@ test('real servers give their verifications, and the memory of the largest of a 
   const realCluster: RecordedRun['realCluster'] = {
     samples: [],
     verifications: [
-      { atUs: 0, ending: 'completed', quotaBytes: 0, memoryBytes: 900 },
+      { atUs: 0, ending: 'completed', quotaBytes: 0, memoryBytes: 900, rows: 120 },
       { atUs: 0, ending: 'cancelled', quotaBytes: 0 },
     ],
     resources: [
@@ -53,7 +53,7 @@ test('real servers give their verifications, and the memory of the largest of a 
       { atUs: 40 * SECOND_US, servers: { 'tikv-0': { memory: 9 }, 'tikv-1': { files: 30 } } },
     ],
   };
-  expect(composeMeasurements(sampleRun({ realCluster }), 100)).toMatchObject({
+  expect(composeMeasurements(sampleRun({ realCluster }))).toMatchObject({
     verifications: [{ bytes: 900, rows: 120 }],
     serverMemory: { tikv: [7, 9] },
   });
@@ -62,6 +62,6 @@ test('real servers give their verifications, and the memory of the largest of a 
 test('a load that never succeeds has a throughput of zero', () => {
   const { bucketUs, operations } = sampleRun().series;
   const stalled = operations.map((one) => ({ ...one, ok: [], p50Us: [] }));
-  const { load } = composeMeasurements(sampleRun({ series: { bucketUs, operations: stalled } }), 0);
+  const { load } = composeMeasurements(sampleRun({ series: { bucketUs, operations: stalled } }));
   expect(load).toEqual(new Array(15).fill({ perSecond: 0, latencyUs: undefined }));
 });

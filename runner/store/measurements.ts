@@ -2,12 +2,11 @@
 import { median, sum } from 'simple-statistics';
 import { groupBy } from '../../base/group-by.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import type { PerformanceSamples } from '../../checker/rows/run-check.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { MemoryReport } from '../../reports/model/memory-report.ts';
 import type { RealClusterReport, VerificationUsage } from '../../reports/model/real-cluster.ts';
-import type { Phase, RunReport, Series } from '../../reports/model/run-report.ts';
+import type { Phase, RunReport } from '../../reports/model/run-report.ts';
 
 /** A result has these, and so has a stored report. */
 export interface RecordedRun extends Pick<RunReport, 'series' | 'phases' | 'faults' | 'nodes'> {
@@ -23,13 +22,12 @@ const SHORTEST_INTERVAL_US = 3 * SECOND_US;
 /** After a fault, clients need a moment to reconnect and to find the new leaders. */
 const SETTLING_US = 5 * SECOND_US;
 
-/** @param loadedRows the size with which the ledger's table started; 0 if that is unknown */
-export function composeMeasurements(run: RecordedRun, loadedRows: number): PerformanceSamples {
+export function composeMeasurements(run: RecordedRun): PerformanceSamples {
   const safety = run.phases.find(({ name }) => name === 'safety');
   if (safety === undefined) return { load: [], verifications: [], serverMemory: {} };
   return {
     load: undisturbedLoad(run, safety),
-    verifications: verificationsOf(run, loadedRows),
+    verifications: verificationsOf(run),
     serverMemory: serverMemoryOf(run, safety),
   };
 }
@@ -68,26 +66,12 @@ function undisturbedBuckets({ series, faults }: RecordedRun, safety: Phase): num
   return [...isDisturbed.keys()].filter((bucket) => bucket >= first && !isDisturbed[bucket]);
 }
 
-function verificationsOf(
-  run: RecordedRun,
-  loadedRows: number,
-): PerformanceSamples['verifications'] {
+function verificationsOf(run: RecordedRun): PerformanceSamples['verifications'] {
   const usage = run.verificationUsage ?? run.realCluster?.verifications ?? [];
-  const transfers = transfersUntil(run.series);
-  return usage.flatMap(({ atUs, ending, quotaBytes, memoryBytes: bytes }) => {
-    if (bytes === undefined) return [];
+  return usage.flatMap(({ ending, quotaBytes, memoryBytes: bytes, rows }) => {
+    if (bytes === undefined || ending === 'interrupted') return [];
     const isLimited = ending !== 'completed' || (quotaBytes > 0 && bytes >= quotaBytes);
-    const added = 2 * (transfers[Math.floor(atUs / run.series.bucketUs)] ?? transfers.at(-1) ?? 0);
-    return { bytes, rows: isLimited || loadedRows === 0 ? undefined : loadedRows + added };
-  });
-}
-
-/** The committed transfers up to the end of each bucket. */
-function transfersUntil({ operations }: Series): number[] {
-  let total = 0;
-  return (operations.find(({ f }) => f === LEDGER_F.transfer)?.ok ?? []).map((transfers) => {
-    total += transfers;
-    return total;
+    return { bytes, rows: isLimited ? undefined : rows };
   });
 }
 

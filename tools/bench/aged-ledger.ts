@@ -8,6 +8,7 @@ import { ledgerOptions } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { isVerification, LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
+import { isBreach } from '../../checker/quota/pressure-record.ts';
 import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
@@ -64,7 +65,7 @@ export async function startSeeds(): Promise<Figures> {
     const seeded = { ...settings, seed: String(FIRST_SEED + i) };
     const { result, successes } = await simulate(seeded, LEDGER_F.verify);
     const old = await simulate({ ...seeded, profile: KNOWN_ISSUE.version, onPanic: 'finish' });
-    const own = result.breaches.filter(({ isOfVerification }) => isOfVerification);
+    const own = result.pressure.filter((one) => one.isVerification && isBreach(one));
     const fitted = successes.filter((atUs) => atUs < (own[0]?.fromUs ?? 0));
     const facts = {
       valid: compose(result.checks).verdict === 'valid',

@@ -7,7 +7,7 @@ async function bank(settings: Settings) {
   const load = { concurrency: 4, transfersPerSecond: 100, runTimeUs: 1_000_000 };
   const small = { ...load, tidb: 1, tikv: 1, pd: 1, nemeses: [], ...settings };
   const { result, verdict } = await runInMemory(small, drain, undefined, undefined, 'bank');
-  return { ...verdict, endings: new Set(result.breaches.map(({ outcome }) => outcome)) };
+  return { ...verdict, endings: new Set(result.pressure.map(({ outcome }) => outcome)) };
 }
 
 test('the quota probe of a transaction case cancels transactions, if it is requested', async () => {

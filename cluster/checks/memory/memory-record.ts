@@ -27,14 +27,14 @@ export interface MemoryUsage extends MemoryEvents {
   readonly leaks: readonly LeakEvent[];
   /** Number of finished statements that tracked memory. */
   readonly measured: number;
-  /** The statement that used the most bytes of its quota, preferring those that failed. */
+  /** The statement with the highest ratio of its peak to its quota; a followed one if any ran. */
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
   readonly audit: MemoryAuditLog;
   /** From now on every event is also appended to these lists, which their owner empties. */
   copyEventsTo(events: MemoryEvents): void;
-  /** From now on the listener gets each statement that has tracked memory, when it ends. */
-  watchStatements(listener: (event: StatementEvent) => void): void;
+  /** From now on each execution of this statement is copied, even far below its quota. */
+  follow(sql: string): void;
   /** Keeps the latest statements in the sample, because a violation may be about one of them. */
   pinLatest(): void;
 }
@@ -59,7 +59,7 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
   readonly levels: MemoryLevel[] = [];
   readonly audit: MemoryAuditor;
   private copy: MemoryEvents | undefined = undefined;
-  private listener: ((event: StatementEvent) => void) | undefined = undefined;
+  private followed: string | undefined = undefined;
   private readonly byName = new Map<string, number>();
   /** How many statements had which quota. */
   private readonly quotas = new Map<number, number>();
@@ -94,8 +94,8 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
     this.copy = events;
   }
 
-  watchStatements(listener: (event: StatementEvent) => void): void {
-    this.listener = listener;
+  follow(sql: string): void {
+    this.followed = sql;
   }
 
   acted(event: ActionEvent): void {
@@ -122,18 +122,22 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
 
   ended(event: StatementEvent): void {
     this.measured++;
-    this.listener?.(event);
     this.audit.collector.examined['memory.baseline']++;
     if (event.quota > 0) this.quotas.set(event.quota, (this.quotas.get(event.quota) ?? 0) + 1);
     this.peakTracked = Math.max(this.peakTracked, event.maxConsumed);
-    if (this.worst === undefined || severity(event) > severity(this.worst)) this.worst = event;
+    if (this.worst === undefined || this.outranks(event, this.worst)) this.worst = event;
     const { lateWrites, left, picked } = event;
     const over = event.quota > 0 && event.maxConsumed >= event.quota;
     const isLeft = Object.values(left).some((amount) => amount > 0);
     const isNotable = over || event.actions > 0 || picked || lateWrites > 0 || isLeft;
-    // A spill that a fault point has forced is no breach, but it can explain a wrong result.
     if (isNotable || event.maxDisk > 0) this.add(event, this.worst);
-    if (isNotable) this.copy?.statements.push(event);
+    if (isNotable || event.sql === this.followed) this.copy?.statements.push(event);
+  }
+
+  private outranks(event: StatementEvent, worst: StatementEvent): boolean {
+    const isFollowed = event.sql === this.followed;
+    if (isFollowed !== (worst.sql === this.followed)) return isFollowed;
+    return shareOfQuota(event) > shareOfQuota(worst);
   }
 
   private count(name: string): void {
@@ -152,17 +156,6 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
   }
 }
 
-/**
- * A statement that failed despite an action ranks above any that succeeded. Bytes above the quota
- * only break ties, because one chunk of rows can be thousands of times a tiny quota.
- */
-function severity({ maxConsumed, quota, actions, errorText }: StatementEvent): number {
-  const bytes =
-    maxConsumed > quota && quota > 0
-      ? quota + 1 - quota / maxConsumed
-      : Math.min(maxConsumed, quota);
-  return actions > 0 && errorText !== undefined ? FAILED + bytes : bytes;
+function shareOfQuota({ maxConsumed, quota }: StatementEvent): number {
+  return quota > 0 ? maxConsumed / quota : 0;
 }
-
-/** No statement holds this many bytes. */
-const FAILED = 2 ** 40;

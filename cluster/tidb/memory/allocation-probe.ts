@@ -1,3 +1,4 @@
+import type { MemoryAction } from './actions/action.ts';
 import { readyToSpill } from './actions/early-spill.ts';
 import type { Tracker } from './tracker.ts';
 
@@ -13,6 +14,7 @@ interface ProbedStatement {
   readonly limited: Tracker;
   overrideQuota(bytes: number): void;
   quotaExceeded(): void;
+  onForcedSpill(action: MemoryAction): void;
 }
 
 /**
@@ -60,10 +62,13 @@ export class AllocationProbe {
   }
 
   /** If no operator holds rows that it could spill, the next allocation tries again. */
-  private spill({ limited }: ProbedStatement): void {
-    const ready = readyToSpill(limited);
-    this.wasForced = ready.length > 0;
-    if (this.wasForced) ready[this.allocations % ready.length]?.requestSpill(limited);
+  private spill(statement: ProbedStatement): void {
+    const ready = readyToSpill(statement.limited);
+    const action = ready[this.allocations % ready.length];
+    if (action === undefined) return;
+    this.wasForced = true;
+    action.requestSpill(statement.limited);
+    statement.onForcedSpill(action);
   }
 
   /**

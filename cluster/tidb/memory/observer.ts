@@ -1,4 +1,4 @@
-import type { ActionName, Untried } from './actions/action.ts';
+import type { ActionName, SpillingOperator, Untried } from './actions/action.ts';
 import type { StatementWatcher } from './audit/statement-watch.ts';
 import type { Tracker } from './tracker.ts';
 
@@ -10,13 +10,22 @@ export interface DuringStatement {
   readonly beganUs: number;
 }
 
-export interface ActionEvent extends DuringStatement {
+export interface ActionDetails {
+  /** For a spill: the operator whose rows go to disk. */
+  readonly operator?: SpillingOperator | undefined;
+  /** For a spill: it has only raised a flag, which the operator may never check again. */
+  readonly isDeferred?: boolean;
+  /** For a rate-limit action: tokens remaining before this one is destroyed. */
+  readonly tokensLeft?: number | undefined;
+}
+
+export interface ActionEvent extends DuringStatement, ActionDetails {
   readonly action: ActionName;
+  /** Its statement, which has no other event if its node is killed. */
+  readonly sql?: string;
   /** Consumption of the tracker that exceeded its limit; `quota` is that limit. */
   readonly consumed: number;
   readonly quota: number;
-  /** For a rate-limit action: tokens remaining before this one is destroyed. */
-  readonly tokensLeft: number | undefined;
   /** All readers of the statement had finished. */
   readonly isIdle: boolean;
   /** Triggered by the server memory limit, not by the quota. */
@@ -107,8 +116,11 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly endedUs: number;
   /** Peak bytes that counted against its quota, including the transaction's write buffer. */
   readonly maxConsumed: number;
-
+  /** When an allocation first took it to its quota. */
+  readonly exceededUs?: number | undefined;
   readonly maxDisk: number;
+  /** The operators that have carried out a deferred spill. */
+  readonly deferredSpills?: ReadonlySet<SpillingOperator> | undefined;
   /** 0 or less means no quota. */
   readonly quota: number;
   /** Number of times that one of its actions ran. */

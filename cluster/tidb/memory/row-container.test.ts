@@ -46,7 +46,7 @@ class ContainerWorld {
     const { statement } = this.session;
     const [held, disk] = [statement.newExecutorTracker(1), statement.newDiskTracker(1)];
     this.container = new RowContainer([BIGINT], statement, held, disk);
-    this.container.enableSpill();
+    this.container.enableSpill('HashJoin');
   }
 
   /** Creates a session with a running statement. */

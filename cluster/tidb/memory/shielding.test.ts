@@ -111,6 +111,7 @@ function* statement(process: Process, memory: StatementMemory): Wait<void> {
   build.close();
   const options = {
     name: 'spill' as const,
+    operator: 'HashJoin' as const,
     spill: (): Wait<void> => spill(process, join, rows),
     held: () => join.consumed,
     worthwhile: () => true,

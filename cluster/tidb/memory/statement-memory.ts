@@ -1,8 +1,9 @@
 import type { SqlError } from '../../shared/errors.ts';
 import type { Process, Wait } from '../../sim/index.ts';
-import type { ActionName, LimitKind, MemoryAction } from './actions/action.ts';
+import type { ActionName, LimitKind, MemoryAction, SpillingOperator } from './actions/action.ts';
 import type { MemoryAudit } from './audit/audit-points.ts';
 import type { ExecDetails } from './exec-details.ts';
+import type { ActionDetails } from './observer.ts';
 import type { RecoverContext } from './panic.ts';
 import type { StatementFiles } from './tmp-storage.ts';
 import type { Tracker } from './tracker.ts';
@@ -76,6 +77,8 @@ export interface StatementMemory extends RecoverContext {
   onResponse(bytes: number): void;
   /** A scan was closed early, before its reader had received the error of a cancelled worker. */
   onCancellationUnread(): void;
+  /** An operator begins a spill for which an action has only raised its flag. */
+  onDeferredSpill(operator: SpillingOperator): void;
   /** Reports to the observer that an action ran, and counts spills for `QUERY_FORCE_DISK`. */
-  onAction(action: ActionName, tracker: Tracker, tokensLeft?: number): void;
+  onAction(action: ActionName, tracker: Tracker, details?: ActionDetails): void;
 }

@@ -5,8 +5,8 @@ import type { CheckResult } from '../../../checker/checker.ts';
 import type { Uptime } from '../../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../../checker/contract/execution.ts';
 import type { Op } from '../../../checker/history.ts';
-import type { QuotaBreach } from '../../../checker/quota/breaches.ts';
 import { comparisonIn } from '../../../checker/quota/from-history.ts';
+import type { PressureRecord } from '../../../checker/quota/pressure-record.ts';
 import { QUOTA_CHECKS } from '../../../checker/quota/quota.ts';
 import { type ContractSummary, RunContract } from '../../../checker/quota/run-contract.ts';
 import { COMPLETE_CHECK } from '../../../checker/run-checks.ts';
@@ -78,8 +78,8 @@ export class RealChecker extends RunChecker {
     ]);
   }
 
-  breaches(): readonly QuotaBreach[] {
-    return this.contract.breaches;
+  protected pressureRecords(): readonly PressureRecord[] {
+    return this.contract.pressure;
   }
 
   contractSummary(): ContractSummary | undefined {

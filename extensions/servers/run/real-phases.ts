@@ -130,7 +130,6 @@ export class RealPhases implements TargetPhases {
     ].filter((line) => line !== undefined);
     const series = {
       samples: cluster?.samples.items ?? [],
-      verifications: verification?.usages.items ?? [],
       ...(world.growth && { resources: world.growth.samples.items }),
     };
     const growth = world.growth?.growth ?? [];

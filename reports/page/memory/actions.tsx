@@ -17,6 +17,7 @@ const LOOKS: Readonly<Record<string, Look>> = {
   spill: SPILL,
   'sort-spill': SPILL,
   'agg-spill': SPILL,
+  'forced-spill': ENDINGS.forced,
   cancel: { ...ENDINGS.cancelled, name: 'cancel' },
   [PANIC]: { ...ENDINGS.panicked, name: PANIC },
   'server-kill': { ...ENDINGS.cancelled, name: 'server-kill', symbol: '✖' },

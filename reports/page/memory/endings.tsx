@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { BreachCounts } from '../../../checker/quota/breach-counts.ts';
-import type { VerificationEnding } from '../../drawing/verifications.ts';
+import type { PressureEnding } from '../../../checker/quota/pressure-record.ts';
 import { Card } from '../parts/card.tsx';
 
 export interface Look {
@@ -14,10 +14,13 @@ export interface Look {
   readonly isLarge?: boolean;
 }
 
-export const ENDINGS: Readonly<Record<VerificationEnding, Look>> = {
+export const ENDINGS: Readonly<Record<PressureEnding, Look>> = {
   completed: { name: 'completed in memory', colour: '--fits', symbol: '●' },
+  throttled: { name: 'throttled, then completed', colour: '--fits', symbol: '◇' },
+  forced: { name: 'spill forced by the test', colour: '--soft', symbol: '▽' },
   spilled: { name: 'spilled to disk', colour: '--spill', symbol: '▼' },
   cancelled: { name: 'cancelled', colour: '--cancel', symbol: '■' },
+  killed: { name: "killed by the server's limit", colour: '--cancel', symbol: '✖' },
   interrupted: { name: 'ended by a fault or KILL', colour: '--fault', symbol: '◆' },
   panicked: { name: 'panicked', colour: '--mark', symbol: '✹', isLarge: true },
 };
@@ -33,7 +36,7 @@ export function Marked({ name, colour, symbol }: Look): JSX.Element {
 
 interface BreachEndingsProps {
   readonly breaches: BreachCounts;
-  /** How many of them the chart of a ledger's verifications shows. */
+  /** How many of them were those of a ledger's verification. */
   readonly ofVerification: number | undefined;
 }
 
@@ -51,8 +54,10 @@ export function BreachEndings({ breaches, ofVerification }: BreachEndingsProps):
     [ENDINGS.panicked, panicked],
   ] as const;
   const occurred = parts.filter(([, times]) => times > 0);
-  const provoked = total - (ofVerification ?? total);
-  const hint = provoked > 0 && `${count(provoked)} were provoked on purpose, in other queries`;
+  const others = total - (ofVerification ?? total);
+  const hint =
+    others > 0 &&
+    `${count(total - others)} of the verification, ${count(others)} of other statements`;
   return (
     <Card id="endings" title="How the quota breaches ended" hint={hint}>
       <div class="shares" aria-hidden="true">

@@ -13,83 +13,54 @@ import {
   inColours,
 } from '../charts/chart-spec.ts';
 import { lookOf } from './actions.tsx';
-import { ENDINGS } from './endings.tsx';
+import { ENDINGS, type Look } from './endings.tsx';
 
 /** A quota more than this many times the peak is not drawn: it would flatten all other lines. */
 const FAR_ABOVE = 8;
 /** Top of the scale in percent. One chunk of rows can be many times a tiny quota. */
 const MOST_PERCENT = 300;
 
-/** Memory of each node's statements in bytes, against the quota, with each action. */
-export function bytesChart(memory: MemoryReport): ChartSpec {
+/** The share of its quota at which a HashAgg begins to spill. */
+export const SOFT_LIMIT = 0.8;
+
+/** Memory of each node's statements together. No quota applies to that sum, so none is drawn. */
+export function nodesChart(memory: MemoryReport): ChartSpec {
   const { atUs, nodes } = levelRows(memory);
   const lines = inColours(nodes.map(({ node, values }) => ({ name: node, values })));
-  const most = [...memory.levels, ...memory.actions].reduce((a, b) => Math.max(a, b.consumed), 0);
-  if (memory.quota <= most * FAR_ABOVE)
-    lines.push({ ...quotaLine(atUs, memory.quota), name: 'quota of one statement' });
-  const marks = marksOf(memory.actions, ({ consumed }) => consumed);
-  const name = `Memory of all statements of a node, peak per ${span(memory.levelUs)}`;
+  const ofNode = memory.actions.filter(({ quota }) => !quota);
+  const name = `Memory of all statements of a node together, peak per ${span(memory.levelUs)}`;
+  const marks = marksOf(ofNode, ({ consumed }) => consumed);
   return { name, kind: 'bytes', atUs, stepped: true, lines, marks };
 }
 
 /**
- * Memory as a percentage of the quota. Each action is placed by the quota of its own statement,
- * because the quota probe and the readers set lower ones.
+ * Each action against the quota of its own statement, because the quota probe and the readers set
+ * lower ones. Undefined without such an action.
  */
-function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
-  if (memory.actions.some(({ quota }) => quota === undefined)) return bytesChart(memory);
-  const { atUs, nodes } = levelRows(memory);
-  const peaks = atUs.map((_, row) => Math.max(...nodes.map(({ values }) => values[row] ?? 0)));
-  const values = peaks.map((peak) => (100 * peak) / memory.quota);
-  const marks = marksOf(
-    memory.actions,
-    ({ consumed, quota }) => (100 * consumed) / (quota || memory.quota),
-  );
+export function actionsChart(memory: MemoryReport): ChartSpec | undefined {
+  const actions = memory.actions.filter(({ quota }) => quota);
+  if (actions.length === 0) return undefined;
+  const { atUs } = levelRows(memory);
+  const hasSoftLimit = actions.some(({ action }) => action === 'agg-spill');
   return {
-    name:
-      marks.length === 0
-        ? 'Memory against the quota'
-        : 'Memory, and each action against its statement’s quota',
+    name: 'Each action against the quota of its statement',
     kind: 'percent',
     atUs,
     stepped: true,
     limit: MOST_PERCENT,
     lines: [
-      {
-        name: `all statements of a node, of ${bytes(memory.quota)}`,
-        colour: '--blue',
-        values,
-        filled: true,
-      },
-      quotaLine(atUs, 100),
+      { ...quotaLine(atUs, 100), lasts: true },
+      ...(hasSoftLimit ? [softLimitLine(atUs.map(() => 100))] : []),
     ],
-    marks,
+    marks: marksOf(actions, ({ consumed, quota = 1 }) => (100 * consumed) / quota),
   };
 }
 
 /** Leaves out what a lowered quota or the server limit has triggered. */
-export function withoutProvoked(memory: MemoryReport): MemoryReport {
-  return { ...memory, actions: memory.actions.filter((one) => !isProvoked(one, memory)) };
-}
-
-function isProvoked({ action, quota }: QuotaAction, memory: MemoryReport): boolean {
-  return action === 'server-kill' || (quota !== undefined && quota !== memory.quota);
-}
-
-/** Undefined without such an action. A kill by the server limit is drawn on the limit. */
-export function provokedChart(memory: MemoryReport): ChartSpec | undefined {
-  const provoked = memory.actions.filter((one) => isProvoked(one, memory));
-  if (provoked.length === 0) return undefined;
-  const { atUs } = levelRows(memory);
-  return {
-    name: 'Provoked breaches: each action against its lowered quota or the server limit',
-    kind: 'percent',
-    atUs,
-    stepped: true,
-    limit: MOST_PERCENT,
-    lines: [{ ...quotaLine(atUs, 100), name: 'limit' }],
-    marks: marksOf(provoked, ({ consumed, quota }) => (quota ? (100 * consumed) / quota : 100)),
-  };
+function withoutProvoked(memory: MemoryReport): MemoryReport {
+  const isOwn = ({ action, quota = memory.quota }: QuotaAction): boolean =>
+    action !== 'server-kill' && quota === memory.quota;
+  return { ...memory, actions: memory.actions.filter(isOwn) };
 }
 
 /** The peaks of all nodes as one curve over the whole run, with each panic. */
@@ -98,7 +69,7 @@ export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
   const panics = memory.actions.filter(({ action }) => action === PANIC);
   // Statements with quotas of their own cannot be compared in bytes.
   if (panics.some(({ quota = memory.quota }) => quota !== memory.quota)) {
-    return { ...shareOfQuotaChart(memory), height };
+    return { ...(actionsChart(memory) ?? nodesChart(memory)), height };
   }
   const { intervalUs, atUs, peaks } = memoryGrowth(memory, untilUs);
   return {
@@ -108,8 +79,8 @@ export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
     atUs,
     stepped: true,
     lines: [
-      { name: 'tracked', colour: '--blue', values: peaks, filled: true },
-      { ...quotaLine(atUs, memory.quota), name: `quota of ${bytes(memory.quota)}` },
+      { name: 'all statements of a node together', colour: '--blue', values: peaks, filled: true },
+      { ...quotaLine(atUs, memory.quota), name: `quota of one statement: ${bytes(memory.quota)}` },
     ],
     marks: marksOf(panics, ({ consumed }) => consumed),
   };
@@ -134,38 +105,81 @@ export function endingsChart(
   return { ...curve, marks: marksOf(endings, ({ consumed }) => consumed) };
 }
 
+/** A verification with the height of its mark. */
+interface VerificationPoint extends DrawnVerification {
+  readonly value: number;
+}
+
+export interface VerificationMarks extends Look {
+  readonly points: readonly VerificationPoint[];
+}
+
+/** The marks of the verifications by their ending, and each one's quota if that is on the scale. */
+export function verificationMarks(all: readonly DrawnVerification[]): {
+  readonly marks: readonly VerificationMarks[];
+  readonly quotas: readonly (number | null)[];
+} {
+  // A cancellation shows that the quota was reached, also if the peak was not observed.
+  const points = all.flatMap((one) => {
+    const isAtQuota = ['spilled', 'cancelled', 'panicked'].includes(one.endings[0]);
+    const value = one.memoryBytes ?? (isAtQuota ? one.quotaBytes : undefined);
+    return value === undefined ? [] : { ...one, value };
+  });
+  const most = points.reduce((top, { value }) => Math.max(top, value), 0);
+  const isOnScale = ({ quotaBytes }: DrawnVerification): boolean =>
+    quotaBytes > 0 && quotaBytes <= most * FAR_ABOVE;
+  const hasQuotaLine = all.some(isOnScale);
+  // Real servers repeat a cancelled verification under their own quota, to get its total.
+  const kinds = groupBy(points, (point) => {
+    const name = point.endings.map((one) => ENDINGS[one].name).join(' or ');
+    return hasQuotaLine && !isOnScale(point) ? `${name}, under a far larger quota` : name;
+  });
+  return {
+    marks: [...kinds].map(([name, same]) => ({
+      ...ENDINGS[same[0].endings[0]],
+      ...(hasQuotaLine && !isOnScale(same[0]) && { symbol: '○' }),
+      name,
+      points: same,
+    })),
+    quotas: all.map((one) => (isOnScale(one) ? one.quotaBytes : null)),
+  };
+}
+
 /** Each verification of the ledger as a mark against its quota; undefined if none was observed. */
 export function verificationChart(all: readonly DrawnVerification[]): ChartSpec | undefined {
-  // An error shows that the quota was reached, also if the peak was not observed.
-  const points = all.flatMap(({ atUs, endings, quotaBytes, memoryBytes }) => {
-    const value = memoryBytes ?? (endings[0] === 'completed' ? undefined : quotaBytes);
-    return value === undefined ? [] : { atUs, endings, value };
-  });
-  if (points.length === 0) return undefined;
-  const most = points.reduce((top, { value }) => Math.max(top, value), 0);
-  const quotas = all.map(({ quotaBytes }) =>
-    quotaBytes > 0 && quotaBytes <= most * FAR_ABOVE ? quotaBytes : null,
-  );
+  const { marks, quotas } = verificationMarks(all);
+  if (marks.length === 0) return undefined;
   const lastQuota = all.at(-1)?.quotaBytes ?? 0;
   const quotaName = quotas.some(Boolean)
     ? 'quota'
     : `quota: ${lastQuota ? `${bytes(lastQuota)}, off the scale` : 'none'}`;
-  const kinds = groupBy(points, ({ endings }) =>
-    endings.map((one) => ENDINGS[one].name).join(' or '),
-  );
   return {
     name: 'Peak memory of each verification',
     kind: 'bytes',
     atUs: all.map(({ atUs }) => atUs),
     stepped: true,
     hasFaultBands: true,
-    lines: [{ name: quotaName, colour: '--ink', dashed: true, lasts: true, values: quotas }],
-    marks: [...kinds].map(([name, same]) => ({
-      ...ENDINGS[same[0].endings[0]],
-      name,
-      points: same,
-    })),
+    lines: [
+      { name: quotaName, colour: '--ink', dashed: true, lasts: true, values: quotas },
+      ...(all.some(hasSpilledBelowQuota) ? [softLimitLine(quotas)] : []),
+    ],
+    marks,
   };
+}
+
+export function hasSpilledBelowQuota({
+  endings,
+  memoryBytes,
+  quotaBytes,
+}: DrawnVerification): boolean {
+  return endings[0] === 'spilled' && memoryBytes !== undefined && memoryBytes < quotaBytes;
+}
+
+export const SOFT_LIMIT_NAME = 'soft limit: a HashAgg spills from 80 %';
+
+function softLimitLine(quotas: readonly (number | null)[]): ChartLine {
+  const values = quotas.map((quota) => quota && SOFT_LIMIT * quota);
+  return { name: SOFT_LIMIT_NAME, colour: '--spill', dashed: true, lasts: true, values };
 }
 
 function quotaLine(atUs: readonly number[], value: number): ChartLine {

@@ -18,6 +18,12 @@ import { ActionName, percent } from './actions.tsx';
 import { isLeftOnDisk, StatementChart } from './statement-chart.tsx';
 import { Trackers } from './trackers.tsx';
 
+const TITLES = {
+  statements: 'Highest use of a quota',
+  verifications: 'Highest use of a quota by the verification',
+  some: 'A statement near its quota',
+};
+
 interface CloseUpProps {
   readonly worst: WorstStatement;
   readonly plan?: Retraced['plan'];
@@ -38,7 +44,7 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
       ? `${bytes(worst.maxDisk)} left on disk`
       : `${bytes(maxConsumed)} not released`
     : bytes(maxConsumed) + part;
-  const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
+  const name = worst.isCulprit ? 'The statement' : TITLES[worst.isHighestAmong ?? 'some'];
   const terms = termsIn(worst.actions.map(({ action }) => nameOfAction(action)).join(' '));
   const lines = logs.map(({ line }) => (
     <p>

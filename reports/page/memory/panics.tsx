@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { counted } from '../../../base/counted.ts';
+import { count, counted } from '../../../base/counted.ts';
 import { clock } from '../../../base/virtual-time.ts';
-import { stagesOf } from '../../drawing/memory-growth.ts';
+import { stagesOf, verificationStages } from '../../drawing/memory-growth.ts';
 import { drawnVerifications } from '../../drawing/verifications.ts';
 import type { MemoryReport } from '../../model/memory-report.ts';
-import { describePanics, PANIC } from '../../wording/panics.ts';
+import { describePanics, memoryCountersOf, PANIC } from '../../wording/panics.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
@@ -22,28 +22,33 @@ const HEIGHT = 120;
 export function Panics({ report, view, memory }: Run & { memory: MemoryReport }): JSX.Element {
   // The other charts open zoomed in on the failure.
   const whole = useMemo(() => new View(view.whole, view.cursor), [view]);
+  const counters = memoryCountersOf(report.summary);
+  const isOfVerification = Boolean(counters?.verification?.panicked);
   const spec = useMemo(() => {
-    const isOfVerification = Boolean(report.summary.coverage?.verificationBreaches?.panicked);
     const own = isOfVerification ? verificationChart(drawnVerifications(report)) : undefined;
     return { ...(own ?? growthChart(memory, view.whole.toUs)), height: HEIGHT };
   }, [memory]);
-  const { total = 0 } = report.summary.coverage?.breaches ?? {};
+  const { total = 0 } = counters?.breaches ?? {};
+  const first = isOfVerification ? counters?.first : undefined;
   const panics = describePanics(report.summary);
   const title = (
     <span class="invalid">
       <ActionName action={PANIC} label={panics || 'Session panic'} />
     </span>
   );
-  const stages = stagesOf(memory).map(({ name, action, atUs }, i) => (
-    <span key={name}>
-      {i > 0 && <span class="soft"> → </span>}
-      <ActionName action={action} label={`first ${name}`} /> at{' '}
-      <button type="button" class="time" onClick={() => view.moveTo(atUs)}>
-        {clock(atUs)}
-      </button>
-    </span>
-  ));
-  const hint = panics && `in ${counted(total, 'quota breach')}`;
+  const stages = (first ? verificationStages(first) : stagesOf(memory)).map(
+    ({ name, action, atUs, rows }, i) => (
+      <span key={name}>
+        {i > 0 && <span class="soft"> → </span>}
+        <ActionName action={action} label={`first ${name}`} /> at{' '}
+        <button type="button" class="time" onClick={() => view.moveTo(atUs)}>
+          {clock(atUs)}
+        </button>
+        {rows !== undefined && `, with ${count(rows)} rows`}
+      </span>
+    ),
+  );
+  const hint = panics && total > 0 && `in ${counted(total, 'quota breach')}`;
   return (
     <Card id="panics" title={title} hint={hint}>
       <p>{stages}</p>

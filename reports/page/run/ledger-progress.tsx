@@ -35,7 +35,8 @@ function moneyResult({
   const unknown = summary.coverage?.unknownCommits ?? 0;
   const sentences = [
     `The balances summed to 0 in ${counted(ok, 'verification')}`,
-    failed > 0 && `; ${count(failed)} more ended with an error and returned no total`,
+    failed > 0 &&
+      `; ${count(failed)} more returned no total, because a fault or a memory limit ended them`,
     isComplete && `. The final read found the ${counted(transfers, 'committed transfer')}`,
     isComplete && loaded > 0 && ` and the ${count(loaded)} that were loaded before the run`,
     isComplete ? ', none lost.' : '.',

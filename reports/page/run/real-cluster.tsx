@@ -10,8 +10,10 @@ import { verificationChart } from '../memory/memory-charts.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 
-export function hasClusterSection({ summary, realCluster }: Run['report']): boolean {
-  return clusterFacts(summary.servers).length > 0 || Boolean(realCluster?.verifications.length);
+export function hasClusterSection(report: Run['report']): boolean {
+  const hasVerifications =
+    report.realCluster !== undefined && drawnVerifications(report).length > 0;
+  return clusterFacts(report.summary.servers).length > 0 || hasVerifications;
 }
 
 /** The versions, regions and commits of real servers. */

@@ -53,7 +53,7 @@ function withCutShortNote(report: RunReport): RunReport {
 function withPerformance(report: RunReport): RunReport {
   const { summary } = report;
   if (summary.counters[PERFORMANCE.name] !== undefined) return report;
-  const performance = countPerformance(composeMeasurements(report, 0));
+  const performance = countPerformance(composeMeasurements(report));
   const counters = { ...summary.counters, [PERFORMANCE.name]: performance };
   return { ...report, summary: { ...summary, counters } };
 }

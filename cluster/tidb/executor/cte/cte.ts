@@ -251,7 +251,7 @@ class CteRun {
   private container(): RowContainer {
     const { memory } = this.ctx;
     const rows = new RowContainer(this.cte.types, memory, this.tracker, this.disk, LABEL_CTE);
-    rows.enableSpill();
+    rows.enableSpill('CTE');
     return rows;
   }
 }

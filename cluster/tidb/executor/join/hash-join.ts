@@ -142,7 +142,7 @@ class HashJoinBuild {
   *read(input: Executor, stats: HashJoinStats): Wait<undefined> {
     const { ctx, rows, bytes } = this;
     const beganUs = ctx.clockUs;
-    rows.container.enableSpill();
+    rows.container.enableSpill('HashJoin');
     while (this.isNeeded) {
       const fetchStartUs = ctx.clockUs;
       const chunk = yield* input.next();

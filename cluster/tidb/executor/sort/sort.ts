@@ -91,7 +91,7 @@ class PartitionedSort extends Operator {
   private begin(): SpillableRows {
     const { ctx, types, tracker, disk } = this.sorting;
     const container = new RowContainer(types, ctx.memory, tracker, disk, LABEL_SORTED_ROWS);
-    container.enableSpill('sort-spill');
+    container.enableSpill('Sort');
     const partition = this.hold(new SpillableRows(container));
     this.partitions.push(partition);
     return partition;
@@ -123,7 +123,7 @@ class FlaggedSort extends Operator {
 
   constructor(
     private readonly sorting: Sorting,
-    private readonly runs = new SortedRuns(sorting),
+    private readonly runs = new SortedRuns(sorting, 'Sort'),
   ) {
     super([sorting.child, runs, sorting.tracker]);
   }

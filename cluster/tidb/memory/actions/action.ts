@@ -22,8 +22,12 @@ export type ActionName =
   | 'spill'
   | 'sort-spill'
   | 'agg-spill'
+  | 'forced-spill'
   | 'log'
   | 'cancel';
+
+/** The operators that can spill. */
+export type SpillingOperator = 'Sort' | 'TopN' | 'HashAgg' | 'HashJoin' | 'MergeJoin' | 'CTE';
 
 /** An action that could still free memory if it were triggered. */
 export interface Untried {
@@ -62,6 +66,11 @@ export abstract class MemoryAction {
   /** Whether it only slows the statement down, which is tried before anything is spilled. */
   get throttles(): boolean {
     return false;
+  }
+
+  /** The operator whose rows it spills. */
+  get operator(): SpillingOperator | undefined {
+    return undefined;
   }
 
   /** Whether its operator holds rows that it would spill on request, however few they are. */

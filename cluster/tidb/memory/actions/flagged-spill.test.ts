@@ -30,6 +30,7 @@ function twoOperators(limit: LimitKind = 'soft') {
     const frame = { package: 'executor', method: 'Action', file: 'spill.go', line: undefined };
     const spill = new FlaggedSpill(statement, {
       name: 'agg-spill',
+      operator: 'HashAgg',
       frame,
       message: '',
       held,

@@ -4,7 +4,6 @@ import { VERIFY } from '../../../../cases/ledger/ledger-sql.ts';
 import type { ExecutionEnding, ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { VerificationUsage } from '../../../../reports/model/real-cluster.ts';
 import type { RunOptions } from '../../../../runner/settings/options.ts';
-import { EvenSample } from '../cluster/even-sample.ts';
 import type { RealWorld } from '../real-world.ts';
 import { ScaledQuota } from './scaled-quota.ts';
 
@@ -20,12 +19,12 @@ const USAGE_ENDINGS: Partial<Record<ExecutionEnding, VerificationUsage['ending']
 
 /** Follows the ledger's verification on a real TiDB, and gives it a quota that it will reach. */
 export class VerificationWatch {
-  readonly usages = new EvenSample<VerificationUsage>();
   /** When the safety phase began. */
   startUs = Number.POSITIVE_INFINITY;
   private readonly isScaled: boolean;
   /** Once a verification has been measured. */
   private scaled: ScaledQuota | undefined = undefined;
+  private hasRun = false;
   private wasCancelled = false;
   private peakBytes = 0;
   private quotaBytes = 0;
@@ -59,7 +58,7 @@ export class VerificationWatch {
   /** How to make the verification reach its quota, if it has not and is not on its way. */
   shortfall(): string | undefined {
     const { peakBytes, quotaBytes } = this;
-    if (this.hasBreached || this.usages.items.length === 0) return undefined;
+    if (this.hasBreached || !this.hasRun) return undefined;
     if (this.scaled !== undefined && this.elapsed < 1) return undefined;
     const isMeasured = peakBytes > 0 && quotaBytes > 0;
     const figures = isMeasured ? ` (${formatSize(peakBytes)} of ${formatSize(quotaBytes)})` : '';
@@ -81,12 +80,7 @@ export class VerificationWatch {
     const wasExempt = this.wasCancelled;
     this.wasCancelled = !wasExempt && this.scaled !== undefined && ending === 'cancelled';
     if (wasExempt) return;
-    this.usages.add({
-      atUs: this.world.nowUs(),
-      ending,
-      quotaBytes,
-      ...(memoryBytes > 0 && { memoryBytes }),
-    });
+    this.hasRun = true;
     this.scaled?.update({ ending, memoryBytes }, this.elapsed);
     if (this.isScaled && memoryBytes > 0) this.scaled ??= new ScaledQuota(memoryBytes);
     this.quotaBytes = quotaBytes;

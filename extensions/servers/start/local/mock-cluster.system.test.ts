@@ -119,13 +119,13 @@ test("the verification's quota falls from twice its need, unless one is given", 
     machine.run(...ledger, '--mem-quota=64MB').report(),
   ]);
   expect([scaled.summary.verdict, fixed.summary.verdict]).toEqual(['valid', 'valid']);
-  const [measured, first, ...later] = scaled.realCluster?.verifications ?? [];
+  const [measured, first, ...later] = scaled.verificationUsage ?? [];
   expect(first).toMatchObject({
     ending: 'completed',
     quotaBytes: 2 * (measured?.memoryBytes ?? 0),
   });
   expect(later.at(-1)?.quotaBytes).toBeLessThan(measured?.memoryBytes ?? 0);
-  expect(new Set(fixed.realCluster?.verifications.map(({ quotaBytes }) => quotaBytes))).toEqual(
+  expect(new Set(fixed.verificationUsage?.map(({ quotaBytes }) => quotaBytes))).toEqual(
     new Set([2 ** 26]),
   );
   expect(fixed.summary.servers?.shortfalls.at(-1)).toMatch(

@@ -1,0 +1,63 @@
+/** The record of a statement under pressure, from what its client and the server's log show. */
+import { ER } from '../../base/error-codes.ts';
+import { type ExecutionRecord, isBreaching, wroteToDisk } from '../contract/execution.ts';
+import { judge } from '../contract/judge.ts';
+import { codeOf, isOutOfSpace } from '../errors/errors.ts';
+import { isVerification } from '../ledger/ledger-ops.ts';
+import {
+  distinctActions,
+  type PressureAction,
+  type PressureRecord,
+  type RecordOutcome,
+} from './pressure-record.ts';
+
+/** Before v7.6 the error of the server's limit has no code of its own. */
+const SERVER_LIMIT = /tidb-server instance|memory arbitrator|Out Of Global Memory Limit/;
+
+/**
+ * Undefined for a statement that was under no pressure.
+ *
+ * @param logged its actions according to the log
+ */
+export function seenRecord(
+  execution: ExecutionRecord,
+  fromUs: number,
+  untilUs: number,
+  logged: readonly PressureAction[] = [],
+): PressureRecord | undefined {
+  const { sql, quotaBytes, memoryBytes } = execution;
+  if (!isBreaching(execution) && logged.length === 0 && !isVerification(sql)) return undefined;
+  const outcome = outcomeOf(execution);
+  const hasFailed = outcome === 'cancelled' || outcome === 'panicked';
+  const actions = distinctActions([...logged, ...(hasFailed ? [stopOf(execution, untilUs)] : [])]);
+  const atQuota = actions.find(({ reason }) => reason === 'quota');
+  // Without a peak, a spill at the soft limit cannot be told from one at the quota.
+  const isAbove = memoryBytes ? quotaBytes > 0 && memoryBytes >= quotaBytes : outcome === 'spilled';
+  return {
+    fromUs,
+    untilUs,
+    isVerification: isVerification(sql),
+    quotaBytes,
+    peakBytes: memoryBytes || undefined,
+    breachUs: atQuota?.atUs ?? (isAbove ? untilUs : undefined),
+    actions,
+    hasSpilled: wroteToDisk(execution),
+    outcome,
+  };
+}
+
+/** An expected panic is no violation, but is still counted. */
+function outcomeOf(execution: ExecutionRecord): RecordOutcome {
+  const { ending } = execution;
+  if (judge(execution).some(({ kind }) => kind === 'session panic')) return 'panicked';
+  const isOwn = ending === 'spilled' || ending === 'cancelled' || ending === 'completed';
+  return isOwn ? ending : 'interrupted';
+}
+
+/** The limit that its error names. */
+function stopOf({ error = '' }: ExecutionRecord, atUs: number): PressureAction {
+  if (isOutOfSpace(error)) return { atUs, action: 'full storage', reason: 'storage limit' };
+  if (codeOf(error) === ER.MEMORY_EXCEED_FOR_INSTANCE || SERVER_LIMIT.test(error))
+    return { atUs, action: 'kill', reason: 'server limit' };
+  return { atUs, action: 'cancel', reason: 'quota' };
+}
