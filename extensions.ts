@@ -16,7 +16,7 @@ export const EXTENSIONS: Readonly<Record<string, Extension>> = {
       serverTargets: () => import('./extensions/servers/index.ts'),
       serverRuns: () => import('./extensions/servers/run/open-run.ts'),
       serverSoaks: () => import('./extensions/servers/soak/index.ts'),
-      serverFindings: () => import('./extensions/servers/findings/index.ts'),
+      serverFindings: () => import('./extensions/servers/run/finding-commands.ts'),
     },
     commands: [
       {

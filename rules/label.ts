@@ -15,6 +15,8 @@ export interface Label {
   readonly base: { readonly failed: number; readonly of: number };
   /** If the repetitions make it fail: an upper bound on the chance of that for equal builds. */
   readonly chance?: number;
+  /** Present if the time of the run ended before its repetitions did. */
+  readonly isCutShort?: true;
   /** The evidence, as a clause. */
   readonly reason: string;
 }

@@ -12,6 +12,7 @@ import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { type Progress, progressOn, SILENT } from '../../runner/run/progress.ts';
+import { isCutOff, timeLimitOf } from '../../runner/run/time-limit.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { portable } from '../../runner/settings/project-path.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
@@ -40,12 +41,13 @@ export async function runCommand(
   caseName: string | undefined,
   flags: RunCommandFlags & { readonly jobs?: string },
 ): Promise<number> {
-  const { options: resolved, out, wallLimitMs } = await resolve(caseName, flags);
+  const { options: resolved, out, wallLimitMs, totalMs } = await resolve(caseName, flags);
   const options = withJobs(resolved, flags);
   // A shrunk run, which has a plan, may fail in the checks after its workload.
   if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
   rejectOversizedLedger(options);
+  const timeLimit = totalMs === undefined ? undefined : timeLimitOf(totalMs);
   const { accounts = 0, ledgerAgeUs } = options.caseOverrides;
   const rows = ledgerAgeUs ? loadedRows(ledgerOptions(options)) : accounts;
   const isLarge = rows >= MANY_ROWS && targetOf(options).isSimulated;
@@ -89,7 +91,8 @@ export async function runCommand(
     progress: { ...progress, update },
     isLive: true,
     wallLimitMs,
-    stopping: () => false,
+    timeLimit,
+    stopping: () => isCutOff(timeLimit),
     finishing: () => (interrupt.asked ? 'interrupt' : undefined),
     onVerdict,
     beforeSlowReplay,

@@ -1,5 +1,5 @@
 /** The commands that find the commit which introduced a finding, or the one which fixed it. */
-import { formatCommand, PROGRAM_NAME } from '../../base/format-command.ts';
+import { formatCommand, PROGRAM_NAME, quoted } from '../../base/format-command.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { ComparedBuilds, TestedBuild } from '../model/base-comparison.ts';
@@ -31,7 +31,13 @@ export function bisectCommands(finding: ContractFinding, origin: FindingOrigin):
   const replay = formatCommand('replay', [folder], { bisect: sought, target: 'local' });
   const build = `make server || exit ${SKIP_COMMIT}; PATH="$PWD/bin:$PATH" "$@"`;
   // npx exits with 1 if it cannot find Wavetank, which git would take for an answer.
-  return [`${PROGRAM_NAME} --version && ${start}`, `git bisect run sh -c '${build}' - ${replay}`];
+  // Without the hyphens, git would take a commit that it does not know for a path.
+  const { fetchFrom } = builds?.build ?? {};
+  const fetch = fetchFrom && found === own ? `git fetch ${quoted(fetchFrom)} ${own} && ` : '';
+  return [
+    `${PROGRAM_NAME} --version && ${fetch}${start} --`,
+    `git bisect run sh -c '${build}' - ${replay}`,
+  ];
 }
 
 function revisionOf(build: TestedBuild | undefined): string | undefined {

@@ -6,6 +6,8 @@ export interface TestedBuild {
   readonly version?: string;
   /** The hash of its commit; absent if it reports none. */
   readonly commit?: string;
+  /** The URL of the repository that has this commit, if a clone does not, as for a pull request. */
+  readonly fetchFrom?: string;
 }
 
 /** The two builds of a run with `--base`. */
@@ -14,6 +16,8 @@ export interface ComparedBuilds {
   readonly build: TestedBuild;
   /** The build that `--base` names. */
   readonly base: TestedBuild;
+  /** Present if their binaries have the same bytes, so that no change was tested. */
+  readonly isIdentical?: true;
 }
 
 /** The answer of a run or a soak with `--base`. Each finding or other violation counts once. */

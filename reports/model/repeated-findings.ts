@@ -1,5 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Rate } from '../../checker/contract/finding.ts';
+import type { Label } from '../../rules/label.ts';
 
 /** Output of `replay --json` and `shrink --json` for the findings of real servers. */
 export interface RepeatedFindings {
@@ -29,4 +30,6 @@ export interface RepeatedFinding {
   readonly others: readonly string[];
   /** Why it was not repeated, or why its repetitions decide nothing. */
   readonly obstacle?: string;
+  /** Its new label, if a run with `--base` had left it open. */
+  readonly label?: Label;
 }

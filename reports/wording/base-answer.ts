@@ -16,7 +16,7 @@ export type ComparisonFacts = ComparedBuilds & Pick<BaseComparison, 'statements'
  * @param isUndecided whether a run has no verdict, so that it may have missed a regression
  */
 export function comparisonOf(
-  { build, base, statements, incomplete }: ComparisonFacts,
+  { build, base, isIdentical, statements, incomplete }: ComparisonFacts,
   labels: readonly (Label | undefined)[],
   isUndecided: boolean,
 ): BaseComparison {
@@ -26,10 +26,15 @@ export function comparisonOf(
   const [unconfirmed, unlabelled] = [named('unconfirmed'), named(undefined)];
   const failing = labels.filter((label) => label?.name === 'unconfirmed' && label.fails).length;
   const name = nameOfBase({ build, base });
-  const isOpen = isUndecided || incomplete !== undefined || unlabelled + failing > 0;
+  const isOpen =
+    isUndecided ||
+    incomplete !== undefined ||
+    unlabelled + failing > 0 ||
+    labels.some((label) => label?.name === 'unconfirmed' && label.isCutShort);
   const none = isOpen ? 'no confirmed regression' : 'no regression';
   const parts = [
     `${regressions > 0 ? counted(regressions, 'regression') : none} against ${name}`,
+    isIdentical && 'the build and the base are identical files',
     failing > 0 && `${counted(failing, 'unconfirmed finding')} ${failing > 1 ? 'fail' : 'fails'}`,
     findingsAre(unlabelled, 'not compared'),
     findingsAre(inherited, 'inherited'),
@@ -41,6 +46,7 @@ export function comparisonOf(
     answer: joined(parts, '; '),
     build,
     base,
+    ...(isIdentical && { isIdentical }),
     regressions,
     inherited,
     unconfirmed,

@@ -32,6 +32,8 @@ export interface Resolved {
   readonly out: string;
   /** The value of `--for`, unless it has become the run time. */
   readonly wallLimitMs?: number | undefined;
+  /** The value of `--for`, if it also limits what follows the workload. */
+  readonly totalMs?: number;
 }
 
 /** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */

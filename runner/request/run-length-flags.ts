@@ -30,7 +30,11 @@ export function withLength(
   options: RunOptions,
   flags: RunLengthFlags,
   givenUs = OPEN_ENDED_US,
-): { readonly options: RunOptions; readonly wallLimitMs?: number | undefined } {
+): {
+  readonly options: RunOptions;
+  readonly wallLimitMs?: number | undefined;
+  readonly totalMs?: number;
+} {
   const stopAtUs = parseFlag('stop-at', durationOf(SHORTEST_RUN_US), flags.stopAt);
   const wallLimitMs = wallMs('for', flags.for);
   if (stopAtUs === undefined && wallLimitMs === undefined) return { options };
@@ -40,7 +44,11 @@ export function withLength(
   }
   // Real servers run on the wall clock, and their faults are validated before the run.
   // The comparison of a search with its base takes as long as the search.
-  const share = options.base !== undefined && capabilitiesOf(options.case).searchesMemory ? 0.5 : 1;
+  const { searchesMemory } = capabilitiesOf(options.case);
+  const share = options.base !== undefined && searchesMemory ? 0.5 : 1;
   const limitUs = wallLimitMs === undefined ? givenUs : Math.round(wallLimitMs * share * 1000);
-  return { options: { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) } };
+  return {
+    options: { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) },
+    ...(searchesMemory && wallLimitMs !== undefined && { totalMs: wallLimitMs }),
+  };
 }

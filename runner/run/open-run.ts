@@ -10,6 +10,7 @@ import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { drain } from './drain.ts';
 import { type ExplainFailure, explainByReplay } from './explain-failure.ts';
 import type { Loaded } from './load-definitions.ts';
+import type { TimeLimit } from './time-limit.ts';
 
 /** Saves the new result of a valid run whose servers have failed afterwards, with their logs. */
 export type SaveLate = (result: PhasesResult, lines: readonly LogLine[]) => Promise<void>;
@@ -28,6 +29,8 @@ export interface OpenRun {
 export interface CompareRequest {
   readonly options: RunOptions;
   say(text: string): void;
+  readonly timeLimit: TimeLimit | undefined;
+  /** Whether the user has interrupted it, or the time limit has cut it off. */
   stopping(): boolean;
   /** Saves the result that stands if the comparison never ends. */
   save(result: PhasesResult): Promise<void>;

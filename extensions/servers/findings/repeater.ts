@@ -29,11 +29,15 @@ import { NO_STORAGE_BYTES } from './smaller-scenarios.ts';
 /** The repetitions of a finding that has recurred end after this time. */
 const FAILING_LIMIT_US = 120 * SECOND_US;
 
+const STOP_POLL_MS = 500;
+
 /** Repetitions that may fail before they reach the statement. */
 const MAX_LOST = 10;
 
 /** A hung statement stays on an existing server until its owner restarts it. */
 const MAX_HANGS_ON_EXISTING = 4;
+
+export const TOO_SLOW = 'it is too slow without pressure';
 
 export interface RepeatControl {
   say(text: string): void;
@@ -70,7 +74,11 @@ export class FindingRepeater {
     { memory = {} }: ServerOptions,
   ) {
     this.access = (world.contract as RealContract).exclusiveAccess(memory);
-    this.runner = new ScriptRunner(this.access, () => world.nowUs());
+    this.runner = new ScriptRunner(
+      this.access,
+      () => world.nowUs(),
+      () => control.stopping(),
+    );
   }
 
   /** Opens the servers for `work`. Throws a `UsageError` if they are not TiDB. */
@@ -88,9 +96,16 @@ export class FindingRepeater {
       checkServer: (version) => assertHasQuota(version),
     });
     const repeater = new FindingRepeater(world, control, where);
+    // A statement may take minutes to reach its limit, and to obey its KILL.
+    const watch = setInterval(() => {
+      if (!control.stopping()) return;
+      clearInterval(watch);
+      void world.servers.halt?.();
+    }, STOP_POLL_MS);
     try {
       return await work(repeater);
     } finally {
+      clearInterval(watch);
       await repeater.runner.tables.drop().catch(ignoreFailure);
       await world.stop();
     }
@@ -141,11 +156,13 @@ export class FindingRepeater {
   }
 
   /** What a script does without pressure, or why it cannot run. */
-  async baselineOf(repro: Repro): Promise<Baseline | string> {
+  async baselineOf(repro: Repro, limitUs?: number): Promise<Baseline | string> {
     // Nobody reads them, and they must not pile up.
     this.world.drainLogs(() => {});
     try {
-      const { baseline, record } = await this.runner.baselineOf(repro);
+      const { baseline, record } = await this.runner.baselineOf(repro, limitUs);
+      if (this.control.stopping()) return 'interrupted';
+      if (record.ending === 'timed out') return `${TOO_SLOW}: ${record.error}`;
       return record.error !== undefined && judge(record).length === 0
         ? `it fails without pressure: ${record.error}`
         : baseline;
@@ -219,10 +236,11 @@ export class FindingRepeater {
     return { ...finding, observed };
   }
 
-  /** Undefined if its tables could not be prepared. */
+  /** Undefined if its tables could not be prepared, or if its server may have been stopped. */
   async executeOnce(baseline: Baseline, isWhole = false): Promise<ExecutionRecord | undefined> {
     const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
-    if (record !== undefined) this.addDamage(record);
+    if (record === undefined || this.control.stopping()) return undefined;
+    this.addDamage(record);
     return record;
   }
 

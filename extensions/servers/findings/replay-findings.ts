@@ -9,6 +9,8 @@ import type {
   RepeatedFindings,
 } from '../../../reports/model/repeated-findings.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
+import { describeLabel } from '../../../reports/wording/base-answer.ts';
+import type { Label } from '../../../rules/label.ts';
 import type { OutputFlags } from '../../../runner/request/common-flags.ts';
 import { EXIT } from '../../../runner/store/exit-code.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
@@ -22,10 +24,13 @@ const NO_SAVED_RATE =
 /**
  * As for a simulated run, the exit code is 0 if the failure recurs, and 1 if it does not. With
  * `--expect-fixed` it is that of the verdict.
+ *
+ * @param compare labels findings by their names, once the servers of the repetitions have stopped
  */
 export async function replayFindings(
   saved: SavedFindings,
   flags: OutputFlags & ConfirmFlags & { readonly expectFixed?: boolean },
+  compare?: () => Promise<ReadonlyMap<string, Label>>,
 ): Promise<number> {
   const outcomes = await eachFinding(saved, flags, async (finding, work) => {
     const repeated = await repeatWithProgress(finding, work);
@@ -33,7 +38,11 @@ export async function replayFindings(
       flags.expectFixed && finding.rate === undefined && repeated.rate.failed === 0;
     return isUnproven ? { obstacle: NO_SAVED_RATE, ...repeated } : repeated;
   });
-  const report = composeRepeated(saved, outcomes);
+  const report = composeRepeated(
+    saved,
+    outcomes,
+    outcomes.interrupted ? undefined : await compare?.(),
+  );
   const recurring = report.findings.filter(({ rate }) => rate.failed > 0).length;
   const headline = `${recurring} of ${counted(saved.findings.length, 'finding')} recurred on ${report.version} (${report.verdict})`;
   const lines = [oneLine(headline), ...report.findings.flatMap(linesOf)];
@@ -67,6 +76,7 @@ export function composeRepeated(
     results,
     interrupted,
   }: Pick<RepeatedFindings, 'version' | 'interrupted'> & { readonly results: readonly Repeated[] },
+  labels?: ReadonlyMap<string, Label>,
 ): RepeatedFindings {
   const findings = results.map(
     ({ finding: { signature, name, rate: savedRate }, rate, others, obstacle }) => ({
@@ -76,6 +86,7 @@ export function composeRepeated(
       ...(savedRate && { savedRate }),
       others,
       ...(obstacle && { obstacle }),
+      ...(labels?.has(name) && { label: labels.get(name) as Label }),
     }),
   );
   const hasFailed = findings.some(({ rate, others }) => rate.failed + others.length > 0);
@@ -92,6 +103,7 @@ export function linesOf({
   savedRate,
   others,
   obstacle,
+  label,
 }: RepeatedFinding): string[] {
   const before = savedRate === undefined ? '' : ` (saved: ${savedRate.failed} of ${savedRate.of})`;
   const details = [
@@ -101,6 +113,7 @@ export function linesOf({
     ...(obstacle === undefined
       ? []
       : [`${rate.of > 0 ? 'undecided' : 'not repeated'}: ${obstacle}`]),
+    ...(label ? [describeLabel(label)] : []),
     ...others.map((other) => `also: ${other}`),
   ];
   return [oneLine(signature), ...details.map((line) => `  ${oneLine(line)}`)];

@@ -91,12 +91,16 @@ export class ScriptRunner {
   constructor(
     private readonly server: ServerAccess,
     nowUs: () => number,
+    private readonly stopping: () => boolean = () => false,
   ) {
     this.scenarios = new ScenarioRunner({ server, nowUs });
     this.tables = this.scenarios.tables;
   }
 
-  async baselineOf(repro: Repro): Promise<{ baseline: Baseline; record: ExecutionRecord }> {
+  async baselineOf(
+    repro: Repro,
+    limitUs = REFERENCE_LIMIT_US,
+  ): Promise<{ baseline: Baseline; record: ExecutionRecord }> {
     const { kind, scenario, output } = repro;
     await this.tables.prepare(scenario);
     // The finding may be that the statement cannot even be planned.
@@ -104,7 +108,7 @@ export class ScriptRunner {
       (await this.scenarios
         .explain({ ...scenario, sql: statementOf(repro) })
         .catch(ignoreFailure)) ?? {};
-    const { record, outcome } = await this.withoutPressure(repro);
+    const { record, outcome } = await this.withoutPressure(repro, limitUs);
     const { result, tookUs = 0 } = outcome ?? {};
     const needBytes = record.memoryBytes || ASSUMED_NEED_BYTES;
     const rows = isWrite(scenario) ? 0 : (result?.rows ?? 0);
@@ -161,10 +165,13 @@ export class ScriptRunner {
     return undefined;
   }
 
-  private withoutPressure({ scenario, output }: Repro): ReturnType<ScriptRunner['pass']> {
+  private withoutPressure(
+    { scenario, output }: Repro,
+    limitUs = REFERENCE_LIMIT_US,
+  ): ReturnType<ScriptRunner['pass']> {
     const ample = { ...withOnlyQuota(asReference(scenario)), quotaBytes: AMPLE_QUOTA_BYTES };
     const repro = { scenario: ample, ...(output && { output }) };
-    return this.pass({ repro, limitUs: REFERENCE_LIMIT_US, needBytes: 0, isWhole: false });
+    return this.pass({ repro, limitUs, needBytes: 0, isWhole: false });
   }
 
   private async compare(
@@ -268,6 +275,7 @@ export class ScriptRunner {
       sql,
       ...(scenario.protocol && { protocol: scenario.protocol }),
       limitUs,
+      stopping: this.stopping,
       mayFailWith,
       measuresHeap: kind === 'excess memory',
       send: sql.startsWith('EXPLAIN ANALYZE ')

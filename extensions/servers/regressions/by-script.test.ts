@@ -152,3 +152,39 @@ test('two pairs of servers divide the scripts, and label their finding once', as
   expect(executed.map(({ size }) => size)).toEqual([1, 1]);
   expect(labels).toEqual(['regression']);
 });
+
+test('a regression is reported before the other scripts of its finding have run', async () => {
+  const checker = new ContractChecker();
+  checker.add(leakOf('SELECT 1', 'cancelled'), 0);
+  const [finding] = checker.findings() as [ContractFinding];
+  const labels: string[] = [];
+  const begun = await labelByScripts([[finding, { ...finding }]], {
+    pairs: [{ build: always(), base: never() }],
+    untilUs: 60e6,
+    nowUs: () => 0,
+    stopping: () => labels.length > 0,
+    labelled: ({ label }) => labels.push(label.name),
+  });
+  expect([labels, begun]).toEqual([['regression'], []]);
+});
+
+test('a base that is stopped under a script does not make its finding fail', async () => {
+  const checker = new ContractChecker();
+  checker.add(leakOf('SELECT 1', 'cancelled'), 0);
+  let isStopped = false;
+  const base: ScriptRepeater = {
+    ...never(),
+    async execute(finding) {
+      isStopped = true;
+      return notRepeated(finding, 'interrupted');
+    },
+  };
+  const begun = await labelByScripts([checker.findings()], {
+    pairs: [{ build: always(), base }],
+    untilUs: 60e6,
+    nowUs: () => 0,
+    stopping: () => isStopped,
+    labelled: () => expect.unreachable(),
+  });
+  expect(begun).toMatchObject([{ label: { name: 'unconfirmed', fails: false, build: { of: 1 } } }]);
+});

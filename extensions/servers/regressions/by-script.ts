@@ -5,7 +5,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { Label } from '../../../rules/label.ts';
-import type { FindingRepeater, Repeated } from '../findings/repeater.ts';
+import { type FindingRepeater, type Repeated, TOO_SLOW } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
 import {
   type BuildRates,
@@ -26,6 +26,9 @@ const DECISION_US = 120 * SECOND_US;
 
 /** The base executes a script under other quotas for at most this long. */
 const OTHER_QUOTAS_US = 20 * SECOND_US;
+
+/** Without pressure, a script gets its share of the time, and at least this much. */
+const BASELINE_US = 30 * SECOND_US;
 
 /** A script that fails less often could not be decided in that time. */
 const LEAST_SHARE = 0.1;
@@ -52,11 +55,15 @@ export interface ScriptWork {
 
 export type LabelledFinding = ContractFinding & { readonly label: Label };
 
-/** @param findings each as a list of the same finding with different scripts, its own first */
+/**
+ * Resolves to the findings whose scripts it had begun when it was stopped, with their labels so far.
+ *
+ * @param findings each as a list of the same finding with different scripts, its own first
+ */
 export async function labelByScripts(
   findings: readonly (readonly ContractFinding[])[],
   work: ScriptWork,
-): Promise<void> {
+): Promise<LabelledFinding[]> {
   const scripts = findings.flatMap((own) => own.map((script) => ({ script, own })));
   // Other server settings need a restart, and other tables take seconds to fill.
   const queue = [...groupBy(scripts, ({ script }) => environmentOf(script)).values()].flat();
@@ -65,12 +72,11 @@ export async function labelByScripts(
   const testOn = async (sides: Sides<ScriptRepeater>): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const { script, own } = next;
-      const results = tried.get(own) as LabelledFinding[];
+      const results = tried.get(own);
       const leftUs = work.untilUs - work.nowUs();
-      const isKnown = results.some(({ label }) => label.name === 'regression');
       const isFirst = script === own[0];
       // Past the deadline, a finding still gets its own script and the least similar one.
-      if (!isKnown && (leftUs > 0 || own.indexOf(script) < 2)) {
+      if (results && (leftUs > 0 || own.indexOf(script) < 2)) {
         const shareUs = leftUs / Math.ceil(unfinished.size / work.pairs.length);
         const test = new ScriptTest(script, scripts.length, sides, work);
         const result = await test.run(shareUs, isFirst);
@@ -78,10 +84,13 @@ export async function labelByScripts(
       }
       if (work.stopping()) return;
       unfinished.delete(script);
-      if (!own.some((one) => unfinished.has(one))) work.labelled(decisive(results));
+      const isKnown = results?.some(({ label }) => label.name === 'regression');
+      const isFinal = isKnown || !own.some((one) => unfinished.has(one));
+      if (results && isFinal && tried.delete(own)) work.labelled(decisive(results));
     }
   };
   await allEnded(work.pairs.map(testOn));
+  return [...tried.values()].filter((results) => results.length > 0).map(decisive);
 }
 
 function environmentOf({ scenario }: ContractFinding): string {
@@ -104,6 +113,7 @@ class ScriptTest {
   private readonly rates = { build: { failed: 0, of: 0 }, base: { failed: 0, of: 0 } };
   /** The first repetition that failed on the build. */
   private example: ContractFinding | undefined = undefined;
+  private limitUs = BASELINE_US;
   private readonly seenOnBuild = new Set<string>();
 
   constructor(
@@ -119,8 +129,13 @@ class ScriptTest {
    */
   async run(shareUs: number, isFirst: boolean): Promise<LabelledFinding> {
     const { rates, work, scripts } = this;
+    this.limitUs = Math.max(BASELINE_US, shareUs);
     const baselines = await this.prepare();
+    if (work.stopping()) return this.result();
     if (typeof baselines.build === 'string') return this.result(`on the build, ${baselines.build}`);
+    // On a busy machine, equal builds end on either side of the limit.
+    if (typeof baselines.base === 'string' && baselines.base.startsWith(TOO_SLOW))
+      return this.result(`on the base, ${baselines.base}`);
     if (typeof baselines.base === 'string')
       return this.onBuildAlone(baselines.build, baselines.base);
     const fromUs = work.nowUs();
@@ -137,7 +152,7 @@ class ScriptTest {
         await this.restart();
       }
       const obstacle = await this.execute(side, baselines[side] as Baseline);
-      if (obstacle === undefined) continue;
+      if (obstacle === undefined || work.stopping()) continue;
       if (side === 'base' && rates.base.of === 0)
         return this.onBuildAlone(baselines.build, obstacle);
       return this.result(`on the ${side}, ${obstacle}`);
@@ -161,10 +176,11 @@ class ScriptTest {
     const repro = { ...this.finding, scenario: this.finding.scenario as Scenario };
     return onBoth(async (side) => {
       const repeater = this.sides[side];
-      const first = await repeater.baselineOf(repro);
-      if (typeof first !== 'string' || this.work.stopping()) return first;
+      const first = await repeater.baselineOf(repro, this.limitUs);
+      if (typeof first !== 'string' || first.startsWith(TOO_SLOW) || this.work.stopping())
+        return first;
       repeater.begin();
-      return repeater.baselineOf(repro);
+      return repeater.baselineOf(repro, this.limitUs);
     });
   }
 
@@ -181,7 +197,7 @@ class ScriptTest {
     const repeater = this.sides[side];
     const once = () => repeater.execute(this.finding, baseline, ({ of }) => of > 0);
     let repeated = await once();
-    if (repeated.rate.of === 0) {
+    if (repeated.rate.of === 0 && !this.work.stopping()) {
       repeater.begin();
       repeated = await once();
     }

@@ -25,7 +25,7 @@ export type IsEnough = (seen: readonly Violation[]) => boolean;
 
 export interface SeedWork {
   /**
-   * Undefined if it was interrupted.
+   * Undefined if it was interrupted, or has no time left.
    *
    * @param isEnough whether these violations answer all that the repetition is for, so it can end
    */
@@ -33,14 +33,19 @@ export interface SeedWork {
   labelled(violation: Violation, label: Label): void;
 }
 
-export async function labelBySeed(violations: readonly Violation[], work: SeedWork): Promise<void> {
+/** Resolves to the violations that were open when it was stopped, with their labels so far. */
+export async function labelBySeed(
+  violations: readonly Violation[],
+  work: SeedWork,
+): Promise<Map<Violation, Label>> {
   const none = (): { failed: number; of: number } => ({ failed: 0, of: 0 });
   const open = new Map(violations.map((one) => [one, { build: none(), base: none() }]));
   const hasAll: IsEnough = (seen) => [...open.keys()].every((one) => isAmong(seen, one));
   for (let round = 1; round <= SEED_REPETITIONS; round++) {
     for (const side of ['base', 'build'] as const) {
       const repetition = open.size > 0 ? await work.repeat(side, hasAll) : undefined;
-      if (repetition === undefined) return;
+      if (repetition === undefined)
+        return new Map([...open].map(([violation, rates]) => [violation, labelOfSeed(rates)]));
       for (const [violation, rates] of open) {
         const hasRecurred = isAmong(repetition.violations, violation);
         if (hasRecurred) rates[side].failed++;
@@ -54,6 +59,7 @@ export async function labelBySeed(violations: readonly Violation[], work: SeedWo
       }
     }
   }
+  return new Map();
 }
 
 function isAmong(seen: readonly Violation[], violation: Violation): boolean {

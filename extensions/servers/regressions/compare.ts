@@ -1,4 +1,5 @@
 /** The steps of a comparison with the base, and their time. */
+
 import { counted } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { UsageError } from '../../../base/usage-error.ts';
@@ -17,7 +18,9 @@ import type { Violation } from '../../../rules/violation.ts';
 import type { PhasesInput, PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { Interrupted } from '../../../runner/phases/interrupted.ts';
 import type { CompareRequest, CompareWithBase } from '../../../runner/run/open-run.ts';
+import { isCutOff } from '../../../runner/run/time-limit.ts';
 import { entryOf } from '../../../runner/signatures/entry.ts';
+import { Announcer } from './announcer.ts';
 import { type LabelledFinding, labelByScripts } from './by-script.ts';
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
@@ -52,6 +55,12 @@ class Comparison {
   private readonly violations: readonly Violation[];
   private readonly workloadUs: number;
   private statements = 0;
+  /** The labels so far of what is not decided, which stand if the time ends. */
+  private readonly open = new Map<string, Label>();
+  private readonly announcer = new Announcer(
+    () => this.request.save(this.labelled('the comparison with the base has not finished')),
+    (text) => this.request.say(text),
+  );
 
   constructor(
     private readonly result: PhasesResult,
@@ -72,17 +81,36 @@ class Comparison {
     const { request } = this;
     const hasWork = this.violations.length + this.samples.healthyStatements.length > 0;
     if (!hasWork) return this.labelled();
-    await request.save(this.labelled('the comparison with the base has not finished'));
+    this.announcer.announce();
+    await this.announcer.flush();
+    let failure: string | undefined;
     try {
       if (!request.stopping()) await this.repeatScripts();
       if (!request.stopping()) await this.repeatSeed();
     } catch (error) {
       if (error instanceof UsageError && !request.stopping())
-        return this.labelled(`the comparison with the base failed: ${oneLine(error.message)}`);
-      if (!(error instanceof Interrupted || request.stopping())) throw error;
+        failure = `the comparison with the base failed: ${oneLine(error.message)}`;
+      else if (!(error instanceof Interrupted || request.stopping())) throw error;
     }
-    if (!request.stopping()) return this.labelled();
+    const isInterrupted = request.stopping() && !isCutOff(request.timeLimit);
+    if (failure === undefined && !isInterrupted) this.labelTheRest();
+    await this.announcer.flush();
+    if (!isInterrupted) return this.labelled(failure);
     return { ...this.labelled('the comparison with the base was interrupted'), interrupted: true };
+  }
+
+  /** What the time limit has left open is unconfirmed. */
+  private labelTheRest(): void {
+    const names = [...this.findings.values()].flatMap((one) => (one.isExpected ? [] : one.name));
+    const byEntry = new Map(this.violations.map((one) => [entryOf(one), one]));
+    for (const entry of new Set([...names, ...byEntry.keys()])) {
+      if (this.labels.has(entry) || this.request.timeLimit === undefined) continue;
+      const finding = this.findings.get(entry);
+      const isScript = finding !== undefined && isRepeatable(finding);
+      const soFar = this.open.get(entry) ?? notRepeated(isScript ? 'script' : 'seed');
+      const reason = `${soFar.reason}; the time ended${isScript ? ': replay decides it' : ''}`;
+      this.setLabel(entry, byEntry.get(entry), { ...soFar, reason, isCutShort: true });
+    }
   }
 
   private get hasFullSearch(): boolean {
@@ -102,22 +130,30 @@ class Comparison {
   }
 
   private async repeatScripts(): Promise<void> {
-    const { request, samples, workloadUs } = this;
+    const { request, samples } = this;
+    const { dueMs = Infinity } = request.timeLimit ?? {};
+    const timeUs = Math.max(0, Math.min(this.workloadUs, (dueMs - performance.now()) * 1000));
     const due = [...this.findings.values()].filter((one) => !one.isExpected && isRepeatable(one));
     if (due.length + samples.healthyStatements.length === 0) return;
     const nowUs = (): number => performance.now() * 1000;
-    const clock = { nowUs, stopping: () => request.stopping(), untilUs: nowUs() + workloadUs };
-    request.say(`comparing with the base, for about ${span(workloadUs)} (Ctrl-C skips the rest)`);
+    const clock = { nowUs, stopping: () => request.stopping(), untilUs: nowUs() + timeUs };
+    request.say(
+      `comparing with the base, for about ${span(Math.round(timeUs / SECOND_US) * SECOND_US)} (Ctrl-C skips the rest)`,
+    );
     // The comparison has as many servers as the search had, and at least one of each build.
     const count = Math.max(1, Math.floor(this.input.jobs / 2));
     await usingPairs(count, request.options, request, async (pairs) => {
-      const untilUs = clock.untilUs - (1 - DEGRADATION_SHARE) * workloadUs;
+      const untilUs = clock.untilUs - (1 - DEGRADATION_SHARE) * timeUs;
       const added = await this.searchBoth(pairs, { ...clock, untilUs });
       const all = withOneDegradationPerOperator(
         [...due, ...added].map((one) => [one, ...samples.furtherScripts(one)]),
       );
       if (all.length > 0) request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
-      await labelByScripts(all, { ...clock, pairs, labelled: (one) => this.take(one) });
+      const work = { ...clock, pairs, labelled: (one: LabelledFinding) => this.take(one) };
+      for (const begun of await labelByScripts(all, work)) {
+        if (begun.label.name === 'regression') this.take(begun);
+        else this.open.set(begun.name, begun.label);
+      }
     });
   }
 
@@ -136,12 +172,15 @@ class Comparison {
       first: this.hasFullSearch ? isolatingStatements(build.version, base.version) : [],
       found: (record) => samples.add(record, checker.add(record, result.simulatedUs)),
     });
-    if (this.statements > 0)
-      request.say(`compared ${counted(this.statements, 'statement')} under falling quotas`);
     const added = checker.findings().filter(({ name }) => !this.findings.has(name));
     // A degradation is only a candidate so far, but any other violation has been seen.
     for (const finding of added)
       if (!isDegradation(finding)) this.findings.set(finding.name, finding);
+    if (this.statements > 0)
+      this.announcer.announce(
+        `compared ${counted(this.statements, 'statement')} under falling quotas`,
+      );
+    await this.announcer.flush();
     return added.filter(({ isExpected }) => !isExpected);
   }
 
@@ -152,32 +191,35 @@ class Comparison {
     const isOwn = this.violations.some(({ variant }) => variant === finding.name);
     const needsSeed =
       this.result.faults.length > 0 || this.samples.statementsWith(finding) >= MANY_STATEMENTS;
-    if (isOpen && isOwn && needsSeed) return;
-    const { knownDefect } = withKnownDefect(finding);
-    const isDamage = knownDefect?.corruptsData === true || harmsData(harmOfFinding(finding.parts));
-    this.setLabel(finding.name, finding.signature, label, isDamage);
+    if (isOpen && isOwn && needsSeed) this.open.set(finding.name, label);
+    else this.setLabel(finding.name, undefined, label);
   }
 
-  private setLabel(entry: string, name: string, given: Label, isDamage: boolean): void {
+  private setLabel(entry: string, violation: Violation | undefined, given: Label): void {
+    const finding = this.findings.get(entry);
+    const name = finding?.signature ?? violation?.signature;
+    const isDamage = harmsData(violation?.harm) || (finding !== undefined && damagesData(finding));
     const label =
       given.name === 'unconfirmed' && isDamage && !given.fails
         ? { ...given, fails: true, reason: `${given.reason}; it fails because it damaged data` }
         : given;
     this.labels.set(entry, label);
-    this.request.say(oneLine(`${name} (${describeLabel(label)})`));
+    this.announcer.announce(oneLine(`${name} (${describeLabel(label)})`));
   }
 
   private async repeatSeed(): Promise<void> {
     const due = this.violations.filter((one) => !this.labels.has(entryOf(one)));
     const runTimeUs = this.timeFor(due);
-    await labelBySeed(due, {
-      repeat: (side, isEnough) => repeatRun(this.request, { side, runTimeUs, isEnough }),
-      labelled: (violation, label) => {
-        const entry = entryOf(violation);
-        const name = this.findings.get(entry)?.signature ?? violation.signature;
-        this.setLabel(entry, name, label, harmsData(violation.harm));
-      },
+    const { cutOffMs = Infinity } = this.request.timeLimit ?? {};
+    const begun = await labelBySeed(due, {
+      repeat: async (side, isEnough) =>
+        performance.now() + runTimeUs / 1000 < cutOffMs
+          ? repeatRun(this.request, { side, runTimeUs, isEnough })
+          : undefined,
+      labelled: (violation, label) => this.setLabel(entryOf(violation), violation, label),
     });
+    for (const [violation, label] of begun)
+      if (label.base.of > 0) this.open.set(entryOf(violation), label);
   }
 
   /** A plan of faults depends on the run time, so only a search without faults can be shorter. */
@@ -189,4 +231,17 @@ class Comparison {
     );
     return Math.min(workloadUs, Math.round(Math.max(...times)) + SEARCH_MARGIN_US);
   }
+}
+
+function damagesData(finding: ContractFinding): boolean {
+  const { knownDefect } = withKnownDefect(finding);
+  return knownDefect?.corruptsData === true || harmsData(harmOfFinding(finding.parts));
+}
+
+function notRepeated(repeatedBy: Label['repeatedBy']): Label {
+  const [build, base] = [
+    { failed: 0, of: 0 },
+    { failed: 0, of: 0 },
+  ];
+  return { name: 'unconfirmed', fails: false, repeatedBy, build, base, reason: 'not repeated' };
 }

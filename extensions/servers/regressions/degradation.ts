@@ -2,12 +2,17 @@
  * Looks for statements that degrade worse than on the base. It only nominates them: the test of
  * `by-script.ts` then decides with new executions, and what it does not confirm is dropped.
  */
+
 import { groupBy } from '../../../base/group-by.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { type LadderWork, QuotaLadder, type QuotaRepeater } from './quota-ladder.ts';
 import type { SampledStatement } from './samples.ts';
 import { allEnded, onBoth, type Sides } from './sides.ts';
+
+/** A slower statement would take the time of many others. */
+const BASELINE_US = 10 * SECOND_US;
 
 export interface DegradationWork extends Omit<LadderWork, 'sides'> {
   readonly pairs: readonly Sides<QuotaRepeater>[];
@@ -71,7 +76,9 @@ function takeNewest(open: SampledStatement[], uses: Map<string, number>): Sample
 }
 
 async function compareStatement(scenario: Scenario, work: PairWork): Promise<boolean> {
-  const { build, base } = await onBoth((side) => work.sides[side].baselineOf({ scenario }));
+  const { build, base } = await onBoth((side) =>
+    work.sides[side].baselineOf({ scenario }, BASELINE_US),
+  );
   if (typeof build === 'string' || typeof base === 'string') return false;
   // The optimizer may choose another plan on equal builds too, as their statistics are loaded.
   if (shapeOf(build.plan) !== shapeOf(base.plan)) return false;

@@ -10,5 +10,6 @@
  */
 
 export { comparerOf } from './compare.ts';
+export { replayWithBase } from './replay-with-base.ts';
 export { SearchSamples } from './samples.ts';
 export { buildsOf, checkBase } from './sides.ts';

@@ -1,9 +1,11 @@
 /** `--base` from the command line, with mock servers that have a seeded defect or lack it. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { lengthOfRun } from '../../../reports/wording/target-wording.ts';
+import { readStoredReport } from '../../../runner/report/stored-report.ts';
 import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { rowsOfSoak } from '../../../runner/soak/summary/soak-rows.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
@@ -20,7 +22,7 @@ function machineWith(build: string, base: string) {
   const { folder, environment: env } = machine;
   const mock = readFileSync(join(folder, 'bin', 'tidb-server'), 'utf8');
   machine.install('tidb-server', `${build.replace('$ROOT', folder)}\n${mock}`);
-  machine.install('base', `${base}\n${mock}`);
+  machine.install('base', `${base.replace('$ROOT', folder)}\n${mock}`);
   const wavetank = (...words: string[]) =>
     execa(process.execPath, [PROGRAM, ...words], { cwd: folder, env, reject: false });
   return { machine, wavetank, run: () => machine.run(...SEARCH, '--base=bin/base') };
@@ -60,7 +62,9 @@ test(
     const report: SoakReport = JSON.parse(stdout);
     const { base, folder, expectedViolations = [] } = report;
     expect(exitCode).toBe(0);
-    expect(base?.answer).toMatch(/^no regression against v8.5.5; \d+ findings? (is|are) inherited/);
+    expect(base?.answer).toMatch(
+      /^no regression against v8.5.5; .* identical files; \d+ findings? (is|are) inherited/,
+    );
     const rows = rowsOfSoak(report)
       .flatMap(({ lines }) => lines)
       .join('\n');
@@ -76,10 +80,16 @@ test(
 test(
   'a defect that recurs on neither is unconfirmed',
   async () => {
-    const { run } = machineWith(`[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`, '');
+    const { machine, wavetank, run } = machineWith(
+      `[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`,
+      '',
+    );
     const { summary } = await run().report();
     expect(summary).toMatchObject({ verdict: 'valid', base: { regressions: 0, unconfirmed: 1 } });
     expect(lengthOfRun(summary).withWallTime).toMatch(/^[\d:]+; .+ with the comparison$/);
+    machine.install('tidb-server', `${DEFECT}\nexec '${machine.folder}/bin/base' "$@"`);
+    const { stdout } = await wavetank('replay', join(summary.runDir, 'findings', FINDING));
+    expect(stdout).toMatch(/^ {2}regression: repeats \d+ of \d+ on the build, 0 of/m);
   },
   LONG_MS,
 );
@@ -100,10 +110,46 @@ test(
   LONG_MS,
 );
 
+test(
+  'a label that was printed survives SIGKILL',
+  async () => {
+    const { machine, run } = machineWith(DEFECT, DEFECT);
+    const running = run();
+    await expect.poll(running.stderr, { timeout: LONG_MS, interval: 5 }).toContain('(inherited: ');
+    running.kill('SIGKILL');
+    await running.ended;
+    const store = join(machine.folder, 'store', 'memory');
+    const [name = ''] = readdirSync(store).filter((each) => /^\d/.test(each));
+    const { summary } = readStoredReport(join(store, name));
+    expect(summary.base?.inherited).toBeGreaterThan(0);
+  },
+  LONG_MS,
+);
+
+test(
+  'a base that never responds to a statement cannot make the command overrun --for',
+  async () => {
+    // From its second start on, the base ignores every EXPLAIN.
+    const { machine } = machineWith(
+      DEFECT,
+      '[ -d $ROOT/store/memory/*/findings ] && export MOCK_FREEZES=1',
+    );
+    const fromMs = performance.now();
+    const flags = ['memory', '--search=basic', '--for=10s', '--jobs=1', '--base=bin/base'];
+    const { summary } = await machine.run(...flags).report();
+    expect(performance.now() - fromMs).toBeLessThan(70_000);
+    expect(summary.base?.answer).toMatch(/^no confirmed regression .* unconfirmed$/);
+    expect(summary.base?.unlabelled).toBe(0);
+    expect(machine.leftovers()).toEqual([]);
+  },
+  LONG_MS,
+);
+
 test.each([
   ['is missing', 'bin/absent', 'no file or folder'],
   ['is not installed', 'v1.2.3', 'tiup install tidb:v1.2.3'],
   ['is no TiDB', '/bin/true', 'is no TiDB'],
+  ['is the build', 'bin/tidb-server', 'is the same file'],
   ['cannot start', 'bin/base', 'does not start'],
 ])('a base that %s is refused before the run', async (_, base, message) => {
   const { machine } = machineWith('', '[ "$1" = -V ] || exit 1');

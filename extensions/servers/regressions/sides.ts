@@ -1,4 +1,5 @@
 /** Starts the build and its base, each as a cluster of its own. */
+
 import { UsageError } from '../../../base/usage-error.ts';
 import type { ComparedBuilds, TestedBuild } from '../../../reports/model/base-comparison.ts';
 import type { ServerOptions } from '../../../runner/settings/options.ts';
@@ -6,6 +7,7 @@ import { FindingRepeater, type RepeatControl } from '../findings/repeater.ts';
 import type { ServerBinary } from '../start/local/binaries.ts';
 import { binariesOf } from '../start/local/local-cluster.ts';
 import { reportedCommit } from '../start/local/reported-version.ts';
+import { hasSameBytes, isSameFile } from './same-binary.ts';
 
 export interface Sides<T = FindingRepeater> {
   readonly build: T;
@@ -16,23 +18,45 @@ export function onBase<Options extends ServerOptions>(options: Options): Options
   return { ...options, startsBase: true };
 }
 
-/** Throws a `UsageError` if the base is missing. */
+/** Throws a `UsageError` if the base is missing, or is the build itself. */
 export function buildsOf(options: ServerOptions): ComparedBuilds {
   const [build, base] = [binariesOf(options), binariesOf(onBase(options))];
-  return { build: described(build.tidb), base: described(base.tidb) };
+  const pairs = [
+    [build.tidb, base.tidb],
+    [build.storage?.tikv, base.storage?.tikv],
+    [build.storage?.pd, base.storage?.pd],
+  ].flatMap(([own, other]) => (own && other ? [[own.path, other.path] as const] : []));
+  if (pairs.every((paths) => isSameFile(...paths))) {
+    throw new UsageError(
+      `--base: the build under test is the same file, ${build.tidb.path}: put the folder of your build first on the PATH`,
+    );
+  }
+  const isIdentical = pairs.every((paths) => isSameFile(...paths) || hasSameBytes(...paths));
+  return {
+    build: described(build.tidb),
+    base: described(base.tidb),
+    ...(isIdentical && { isIdentical }),
+  };
 }
 
 function described({ path, version }: ServerBinary): TestedBuild {
   const commit = reportedCommit(path);
-  return { path, ...(version && { version }), ...(commit && { commit }) };
+  const { GITHUB_REF = '', GITHUB_SHA, GITHUB_SERVER_URL, GITHUB_REPOSITORY } = process.env;
+  const isMerge =
+    GITHUB_REF.startsWith('refs/pull/') && commit !== undefined && commit === GITHUB_SHA;
+  return {
+    path,
+    ...(version && { version }),
+    ...(commit && { commit }),
+    ...(isMerge && { fetchFrom: `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}` }),
+  };
 }
 
 /** Starts the base once, so that a run does not learn at its end that it has none. */
 export async function checkBase(options: ServerOptions, control: RepeatControl): Promise<void> {
   if (options.base === undefined) return;
-  const { build, base } = buildsOf(options);
+  const { base } = buildsOf(options);
   control.say(`checking that the base starts: ${base.path}`);
-  if (base.path === build.path) control.say('warning: the base is the build under test');
   await FindingRepeater.using(forScripts(onBase(options)), quietly(control), async () => {}).catch(
     (error: unknown) => {
       if (!(error instanceof UsageError)) throw error;

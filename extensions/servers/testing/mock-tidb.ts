@@ -39,7 +39,7 @@ const failpoints = new Map<string, string>();
 /** @param socket only after a secure bootstrap */
 export async function serveSql(port: number, logFile: string, socket?: string): Promise<void> {
   const [inner = 0] = await freePorts(1);
-  const { MOCK_DEFECTS } = process.env;
+  const { MOCK_DEFECTS, MOCK_FREEZES } = process.env;
   const flags = [`--port=${inner}`, '--seed=1', ...(MOCK_DEFECTS ? [`--bug=${MOCK_DEFECTS}`] : [])];
   spawn(process.execPath, [PROGRAM, 'serve', '--auth=mysql_native_password', ...flags], {
     stdio: 'ignore',
@@ -55,6 +55,7 @@ export async function serveSql(port: number, logFile: string, socket?: string): 
     client.on('data', (packet: Buffer) => {
       if (failpoints.has('/tikvclient/beforeCommit') && packet.includes('COMMIT'))
         appendFileSync(logFile, `${recordedFiring(/delay before commit/)}\n`);
+      if (MOCK_FREEZES && packet.includes('EXPLAIN')) return;
       notePassword(packet);
       const passed = greeting ? admitted(greeting, packet) : rewritten(packet);
       greeting = undefined;

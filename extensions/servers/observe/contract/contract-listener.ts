@@ -5,6 +5,7 @@ import {
   examineSession,
   withExcuse,
 } from '../../../../cases/shared/pressure/executor.ts';
+import { Supervisor } from '../../../../cases/shared/pressure/supervisor.ts';
 import type {
   RecordedSession,
   StatementListener,
@@ -12,9 +13,12 @@ import type {
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { NO_RESPONSE } from '../../../../checker/errors/symptoms.ts';
 import type { StatementFailure, StatementRecord } from '../../../../checker/statements/record.ts';
+import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../../cluster/shared/session.ts';
 import { withValues } from '../../../../runner/mysql-client/parameters.ts';
+import { withTimeout } from '../../../../runner/mysql-client/timeout.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
+import { succeeds } from '../../connect/server-queries.ts';
 import { connectTo, judgedSession, type SqlNode } from '../../connect/sql-node.ts';
 import type { Claimant } from './log-claims.ts';
 import type { NodeObserver } from './node-observer.ts';
@@ -62,7 +66,8 @@ export async function openObserved(
   const parts = { id: String(id), steps, isOurs: 'db = DATABASE()' };
   observed = new RealConnection(observer, { ...parts, session: stateOf(session, connection) });
   const digest: PressureSession['digest'] = async (sql, ...reading) => {
-    const response = connection.digest(sql, ...reading);
+    const sent = connection.digest(sql, ...reading);
+    const response = observed.isMeasuring ? sent : withinLimit(sent, observed, connection);
     await session.record(sql, undefined, () => response.then(() => NO_ROWS));
     return response;
   };
@@ -76,6 +81,19 @@ export async function openObserved(
     },
   });
   return opened;
+}
+
+/** For a statement that no supervisor watches. Closing its connection would not stop it. */
+async function withinLimit<T>(
+  response: Promise<T>,
+  observed: RealConnection,
+  connection: RealSession,
+): Promise<T> {
+  const ended = succeeds(response);
+  if (await succeeds(withTimeout(ended, STATEMENT_LIMIT_US / 1000))) return response;
+  await new Supervisor(observed).kill('CONNECTION');
+  connection.close();
+  throw new ConnectionLost(NO_RESPONSE);
 }
 
 function stateOf(session: RecordedSession, connection: RealSession): ConnectionParts['session'] {

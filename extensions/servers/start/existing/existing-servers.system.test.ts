@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { SECOND_US } from '../../../../base/time-units.ts';
@@ -104,6 +105,21 @@ test('commands inject and undo faults, and a crash is found in the log', async (
   const explanations = result.outages?.map(({ fault }) => fault) ?? [];
   expect(explanations[0]).toBe(`kill ${NAME}`);
   expect(explanations.indexOf(undefined)).toBe(explanations.length - 1);
+}, 60_000);
+
+test('without a log, a restart that no probe has met shows in the uptime', async () => {
+  const world = await openWorld({
+    target: realTarget({ target: server.target({}) }),
+    passwordFile: undefined,
+    say() {},
+  });
+  await sleep(3500);
+  server.do('kill');
+  server.do('start');
+  await server.sql('SELECT 1');
+  await world.stop();
+  const { crashes } = world.servers.uptime?.({ faults: [], exits: [] }) ?? {};
+  expect(crashes).toMatchObject([{ description: `${NAME} restarted without a fault on it` }]);
 }, 60_000);
 
 test('a kill that stops nothing takes no effect, and an old crash is no finding', async () => {

@@ -31,6 +31,7 @@ import {
   type ServersFile,
 } from './servers-file.ts';
 import { type UndoCommand, UndoJournal } from './undo-journal.ts';
+import { UptimeWatch } from './uptime-watch.ts';
 
 const ALIVE_INTERVAL_MS = 1000;
 const ALIVE_LIMIT_MS = 5000;
@@ -59,6 +60,8 @@ export class ExistingServers implements Servers {
   readonly pd: PdApi | undefined;
   private readonly roles: PdRoles;
   private readonly probes = new Map<string, HealthProbe>();
+  /** Of the SQL servers without a log, which would show a start. */
+  private readonly uptimes = new Map<string, UptimeWatch>();
   private readonly started: CommandFault[] = [];
   private readonly lines: [node: string, line: string][] = [];
   private stopping: Promise<void> | undefined = undefined;
@@ -115,6 +118,9 @@ export class ExistingServers implements Servers {
 
   watch(source: MysqlSource): readonly HealthProbe[] {
     for (const server of this.servers) this.probes.set(server.name, this.probeOf(server, source));
+    for (const { name, endpoint, alive, log } of this.servers)
+      if (endpoint !== null && alive === undefined && log === undefined)
+        this.uptimes.set(name, new UptimeWatch(source.optionsFor(endpoint)));
     return [...this.probes.values()];
   }
 
@@ -181,6 +187,10 @@ export class ExistingServers implements Servers {
       this.say(`warning: could not remove ${name} from PD; the next start retries`);
     }
     await this.collector.collect();
+    const restarts = [...this.uptimes].map(async ([name, watch]) => {
+      if (await watch.hasRestarted()) this.collector.restarted.add(name);
+    });
+    await Promise.all(restarts);
     this.journal.close();
   }
 

@@ -1,4 +1,5 @@
 import type { Crash } from '../../../../checker/contract/execution.ts';
+import type { FaultRecord } from '../../../../nemesis/faults/fault.ts';
 import { type Diagnosis, failed, ok, skipped } from '../../fault/diagnosis.ts';
 import { describeCrash, silentCrash } from '../../logs/crashes.ts';
 import { ForeignLog } from '../../logs/foreign/foreign-log.ts';
@@ -16,8 +17,9 @@ const LOG_LIMIT_MS = 30_000;
  */
 export class LogCollector {
   readonly logs = new Map<ServerLog, CommandLog>();
+  /** The servers that have started during the run, by their log or by their uptime. */
+  readonly restarted = new Set<string>();
   private readonly notes: string[] = [];
-  private readonly restarted = new Set<string>();
   private readonly crashes: Crash[] = [];
   private blindSpot: string | undefined = undefined;
 
@@ -35,7 +37,10 @@ export class LogCollector {
       const subject = `log of ${name}`;
       if (server.log === undefined) {
         this.notes.push(`${name} has no log command`);
-        return skipped(subject, 'crashes go unnoticed: add a log command to its kind');
+        return skipped(
+          subject,
+          'the cause of a crash stays unknown: add a log command to its kind',
+        );
       }
       const log = new CommandLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
       const reader = new ForeignLog(name, (line) => this.sink(name, line));
@@ -71,6 +76,10 @@ export class LogCollector {
     await Promise.all(collected);
   }
 
+  private hasLog(name: string): boolean {
+    return [...this.logs.keys()].some(({ node }) => node === name);
+  }
+
   private read(reader: ServerLog, { lines, hasGap }: NewLines): void {
     const { node } = reader;
     if (hasGap) this.notes.push(`the log of ${node} was rotated, so lines may be missing`);
@@ -79,10 +88,11 @@ export class LogCollector {
     this.crashes.push(...reader.take('crash').map((report) => describeCrash(node, report)));
   }
 
-  /** Without a log, a crash shows only if a health probe has met it. */
+  /** Without a log, a crash shows only by the uptime, or if a health probe has met it. */
   uptime({ faults, exits }: ServerHistory = { faults: [], exits: [] }): ServersUptime {
     const restarts = [...this.restarted]
       .filter((name) => !faults.some((fault) => mayStop(fault, name)))
+      .filter((name) => !faults.some((fault) => hasSetClock(fault, name)) || this.hasLog(name))
       .map((node) => silentCrash(node, 'went down', `${node} restarted without a fault on it`));
     const crashes = [...this.crashes];
     for (const silent of [...exits, ...restarts])
@@ -94,4 +104,9 @@ export class LogCollector {
       note: this.notes.join('; '),
     };
   }
+}
+
+/** A server computes its uptime from the wall clock. */
+function hasSetClock({ fault, hit }: FaultRecord, node: string): boolean {
+  return (fault === 'skew' || fault === 'strobe') && hit === node;
 }
