@@ -15,7 +15,7 @@ test.each([
   expect(atLeast(version, [9, 0])).toBe(true);
 });
 
-test.each(['TiDB v7.5.5', 'v5.5.0-nightly', 'v6.5.0-12-gb52e9d-dirty'])(
+test.each(['TiDB v7.5.5', 'v5.5.0-nightly', 'v6.5.0-12-gb52e9d-dirty', ''])(
   'a build with the version %s does not',
   (version) => {
     expect(cancelsWithoutPanic(version)).toBe(false);

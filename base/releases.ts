@@ -48,9 +48,12 @@ export function firstReleaseWith(feature: ReleaseFeature): string {
   return `v${SINCE[feature].join('.')}`;
 }
 
-/** Whether a version such as `v6.5.0` is at least `major.minor`. Any other is taken for master. */
+/**
+ * Whether a version such as `v6.5.0` is at least `major.minor`. One that names no release is taken
+ * for master. The empty one is that of another database, which has none of TiDB's features.
+ */
 export function atLeast(version: string | undefined, [major, minor]: ReleaseLine): boolean {
-  if (!namesRelease(version)) return true;
+  if (!namesRelease(version)) return version !== '';
   const [own, ownMinor] = releaseLineOf(version);
   return own > major || (own === major && ownMinor >= minor);
 }

@@ -27,7 +27,6 @@ export function versionMismatch({ tidb, storage }: Binaries): string | undefined
 function tiupVersionFor(tidb: string, pd: string): string {
   if (RELEASE.test(tidb)) return tidb;
   const line = releaseLineOf(tidb);
-  const isOfMaster =
-    tidb === '' || (/alpha|beta|nightly/.test(tidb) && (pd === '' || !atLeast(pd, line)));
+  const isOfMaster = tidb === '' || (/alpha|beta|nightly/.test(tidb) && !atLeast(pd, line));
   return isOfMaster ? 'nightly' : `v${line.join('.')}.x`;
 }
