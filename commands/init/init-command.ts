@@ -8,7 +8,7 @@ import { configFileOf, DEFAULT_CONFIG } from '../../runner/request/config-file.t
 import { parseSettings, type Texts } from '../../runner/request/parse-flags.ts';
 import { readConfig } from '../../runner/request/resolve.ts';
 import { targetOf } from '../../runner/settings/target.ts';
-import { createFile } from '../../runner/store/create-file.ts';
+import { createFile } from '../../runner/store/claim/own-files.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';

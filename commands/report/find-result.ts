@@ -32,7 +32,7 @@ export async function findResult(name: string | undefined, flags: OutFlags): Pro
   const isFile = existsSync(name) && !statSync(name).isDirectory();
   const folder = isFile ? dirname(name) : name;
   if (hasReport(folder) || existsSync(join(folder, FILES.run))) return resultIn(folder);
-  if (SoakFolder.isOne(folder)) return { kind: 'soak', folder };
+  if (SoakFolder.isOne(folder) || SoakFolder.openAny(folder)) return { kind: 'soak', folder };
   if (!isFile && runsIn(name).length + SoakFolder.all(name).length > 0) {
     return { kind: 'store', folder };
   }
@@ -79,8 +79,7 @@ function reproductionsIn(out: string): string[] {
 function newestIn(out: string): SavedResult {
   const run = runsIn(out).at(-1);
   const runAt = run === undefined ? '' : new RunFolder(run).readRecord().startedAt;
-  const soak = SoakFolder.all(out)
-    .map((path) => SoakFolder.open(path))
+  const soak = SoakFolder.openAll(out)
     .sort((a, b) => (a.record.startedAt < b.record.startedAt ? -1 : 1))
     .at(-1);
   const [sweep] = sweepsIn(out).slice(-1).map(resultIn);

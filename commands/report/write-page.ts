@@ -9,9 +9,9 @@ import { isRepeatable, readStoredReport } from '../../runner/report/stored-repor
 import { INDEX, SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { writeIndex } from '../../runner/soak/results-folder/write-index.ts';
 import { readSoak } from '../../runner/soak/state/read-soak.ts';
+import { replaceFile } from '../../runner/store/claim/own-files.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
-import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
@@ -68,7 +68,7 @@ function describeKilled(folder: string, status: RunStatus): string {
 }
 
 function soakPage(path: string, notify: Notify): string {
-  const folder = SoakFolder.open(path);
+  const folder = SoakFolder.openAny(path) ?? SoakFolder.open(path);
   const page = folder.file(SOAK_FILES.page);
   const { status, report, summary } = readSoak(folder);
   if (status === 'running') {

@@ -8,8 +8,8 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { REPRODUCTION } from '../../runner/store/read/report.ts';
-import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
+import { replaceFile } from '../../runner/store/claim/own-files.ts';
 
 /** Folder of all reproductions inside the store. */
 export const REPRODUCTIONS = 'reproduce';

@@ -87,12 +87,15 @@ describe('merged shards form one soak', () => {
     const started = JSON.parse(readFileSync(record, 'utf8'));
     writeFileSync(record, JSON.stringify({ ...started, project: '/machine' }));
     mkdirSync(join(first, runDir), { recursive: true });
-    writeFileSync(join(first, runDir, 'run.json'), '{"case":"/machine/chaos/jobs.ts"}');
+    writeFileSync(
+      join(first, runDir, 'run.json'),
+      '{"schema":"wavetank.record/1","case":"/machine/chaos/jobs.ts"}',
+    );
     const { folder, end } = mergeSoaks(shards, out, undefined);
     const here = join(process.cwd(), 'chaos', 'jobs.ts');
     expect(end.log.get('1')?.command).toBe(`wavetank run ${here} --seed=1`);
     const moved = readFileSync(join(folder.path, runDir, 'run.json'), 'utf8');
-    expect(JSON.parse(moved)).toEqual({ case: here });
+    expect(JSON.parse(moved)).toMatchObject({ case: here });
   });
 
   test('that is incomplete if complete shards have not run every planned seed', () => {

@@ -1,4 +1,4 @@
-import { cpSync, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
 import type { LoggedEnd } from '../../runner/soak/execution/soak.ts';
 import { firstChanged } from '../../runner/soak/folder/digests.ts';
@@ -9,7 +9,7 @@ import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts'
 import { formatShard } from '../../runner/soak/folder/soak-seeds.ts';
 import { endOf, plannedSeeds, readSoakState } from '../../runner/soak/state/soak-state.ts';
 import { ENDINGS, type SoakEnd } from '../../runner/soak/summary/soak-end.ts';
-import { StoreError } from '../../runner/store/store-error.ts';
+import { copyFolder } from '../../runner/store/claim/own-files.ts';
 
 /** The combined result of several shards. */
 export interface MergedSoak {
@@ -78,8 +78,7 @@ function assertSamePlan(first: SoakFolder, source: SoakFolder): void {
 }
 
 function copyRuns(source: SoakFolder, merged: SoakFolder): void {
-  const [from, to] = [source.file(SOAK_FILES.runs), merged.file(SOAK_FILES.runs)];
-  if (existsSync(from)) StoreError.guard(to, () => cpSync(from, to, { recursive: true }));
+  for (const seed of source.savedSeeds()) copyFolder(source.runsOf(seed), merged.runsOf(seed));
   const renames = sourceRenames(source.originalPlan, merged.plan);
   for (const run of source.savedRunFolders())
     relocateRun(merged.file(source.relative(run)), renames);

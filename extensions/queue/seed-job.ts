@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
@@ -6,6 +6,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { withoutCredentials } from '../../commands/flags/redis-address.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
 import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
+import { createFile } from '../../runner/store/claim/own-files.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { TRACE_VERSION } from '../../runner/store/version.ts';
 
@@ -95,10 +96,10 @@ export function unpackFiles(folder: string, files: readonly PackedFile[]): void 
   for (const { path, content } of files) {
     const target = resolve(folder, path);
     if (!target.startsWith(resolve(folder) + sep)) throw new Error(`${path} is outside ${folder}`);
-    StoreError.guard(target, () => {
+    const bytes = StoreError.guard(target, () => {
       mkdirSync(dirname(target), { recursive: true });
-      const packed = new Uint8Array(Buffer.from(content, 'base64'));
-      writeFileSync(target, new Uint8Array(gunzipSync(packed)));
+      return gunzipSync(new Uint8Array(Buffer.from(content, 'base64')));
     });
+    createFile(target, new Uint8Array(bytes));
   }
 }

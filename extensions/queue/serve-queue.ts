@@ -1,7 +1,6 @@
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { relative } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { UsageError } from '../../base/usage-error.ts';
@@ -9,6 +8,7 @@ import { isThere } from '../../runner/settings/read-text.ts';
 import { runSeed } from '../../runner/soak/execution/run-seed.ts';
 import { LEAST_SEED_MS } from '../../runner/soak/execution/soak.ts';
 import { filesOf, inProject } from '../../runner/soak/folder/plan-files.ts';
+import { removeOwn, temporaryFolder } from '../../runner/store/claim/own-files.ts';
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
 import type { FinishReason } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
@@ -76,7 +76,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
       fatal.abort(new UsageError(`no file ${missing}: start the worker in a copy of the project`));
       return undefined;
     }
-    const out = mkdtempSync(join(tmpdir(), 'wavetank-seed-'));
+    const out = temporaryFolder('seed');
     const finish = new AbortController();
     const leftMs = Math.max(LEAST_SEED_MS, endsAtMs - Date.now());
     const cancelDeadline = setLongTimeout(
@@ -93,7 +93,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
       return { end: { ...end, runDir: relative(out, end.runDir) }, files, project };
     } finally {
       cancelDeadline();
-      rmSync(out, { recursive: true, force: true });
+      removeOwn(out);
     }
   }
 

@@ -1,5 +1,7 @@
-import { appendFileSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { cached } from '../../base/cached.ts';
+import { isTaken, NewPath, removeIfEmpty } from '../../runner/store/claim/own-files.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
@@ -10,6 +12,7 @@ import { StoreError } from '../../runner/store/store-error.ts';
 export class DataFolder {
   /** Undefined before `open`, and when nothing can be written. */
   path: string | undefined = undefined;
+  private readonly files = new Map<string, NewPath>();
 
   constructor(private readonly warn: (message: string) => void) {}
 
@@ -29,11 +32,15 @@ export class DataFolder {
     // A node writes its first file at startup. From then on its log can be followed, even if empty.
     this.inside(node, 'tidb.log', (path) => appendFileSync(path, ''));
     this.inside(node, file, (path) => {
+      // The configuration may put these files anywhere, so one that exists already is left alone.
+      if (!this.files.has(path) && isTaken(path)) return;
+      const own = cached(this.files, path, () => new NewPath(path));
       // A short-lived file appears too: `quota` recognizes a server's folder by its changes.
-      writeFileSync(path, text ?? '');
+      own.write(text ?? '');
       if (text !== undefined) return;
-      rmSync(path);
-      if (readdirSync(dirname(path)).length === 0) rmdirSync(dirname(path));
+      own.remove();
+      this.files.delete(path);
+      removeIfEmpty(dirname(path));
     });
   }
 

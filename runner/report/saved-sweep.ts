@@ -5,10 +5,10 @@ import { harmOfFinding } from '../../checker/contract/finding.ts';
 import { renderQuotaHtml } from '../../reports/html/quota-html.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { harmsData } from '../../rules/harm.ts';
+import { replaceFile } from '../store/claim/own-files.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
 import { writeFindings } from '../store/finding-files.ts';
 import { readAnyReport, SWEEP } from '../store/read/report.ts';
-import { replaceFile } from '../store/replace-file.ts';
 import { FILES, foldersIn } from '../store/run-folder.ts';
 
 /** The folder of a store that holds its sweeps. */

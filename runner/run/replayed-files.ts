@@ -1,5 +1,7 @@
 /** Saves the replay of a killed run as that run's result. */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { composeReport } from '../report/compose-report.ts';
@@ -7,13 +9,16 @@ import { render } from '../report/render.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { HISTORY } from '../store/read/history.ts';
+import { moveOwn, removeOwn } from '../store/claim/own-files.ts';
+import { makeFolder } from '../store/make-folder.ts';
+import { removeLogs } from '../store/remove-run.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { SILENT } from './progress.ts';
 import { RunObserver } from './run-observer.ts';
 
 const SCRATCH = '.replay';
-const HISTORY_FILE = /^history-/;
+const HISTORY_FILE = /^history-\d+\.ndjson(?:\.gz)?$/;
 
 /**
  * The replay heals the faults and runs the final reads, so its history and logs are longer than
@@ -71,8 +76,12 @@ export class ReplayedFiles {
   private replaceSavedFiles(): void {
     const { folder, scratch } = this;
     const old = readdirSync(folder.path).filter((name) => HISTORY_FILE.test(name));
-    for (const name of [...old, FILES.logs])
-      rmSync(folder.file(name), { recursive: true, force: true });
-    for (const name of readdirSync(scratch.path)) renameSync(scratch.file(name), folder.file(name));
+    for (const name of old) removeOwn(folder.file(name));
+    removeLogs(folder.path);
+    makeFolder(folder.file(FILES.logs));
+    for (const name of readdirSync(scratch.file(FILES.logs)))
+      moveOwn(scratch.file(join(FILES.logs, name)), folder.file(join(FILES.logs, name)));
+    removeOwn(scratch.file(FILES.logs));
+    for (const name of readdirSync(scratch.path)) moveOwn(scratch.file(name), folder.file(name));
   }
 }

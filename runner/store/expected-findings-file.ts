@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { replaceFile } from './replace-file.ts';
+import { replaceFile } from './claim/own-files.ts';
 import { FILES } from './run-folder.ts';
 
 const HEADER = `# With these, a run fails only for a new finding. Remove a line when its defect is fixed.

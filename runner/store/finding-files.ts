@@ -1,11 +1,11 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { folderNameOf } from '../../checker/contract/signature.ts';
 import { textsOf } from '../../reports/bug-report/finding-texts.ts';
 import { PROGRAM_FILE } from '../../reports/bug-report/repro-commands.ts';
 import type { FindingOrigin } from '../../reports/model/finding-origin.ts';
-import { replaceFile } from './replace-file.ts';
+import { removeOwn, replaceFile } from './claim/own-files.ts';
 import { FILES } from './run-folder.ts';
 import { StoreError } from './store-error.ts';
 
@@ -24,6 +24,6 @@ export function writeFindings(
     if (issue !== undefined) replaceFile(join(path, 'issue.md'), issue);
     const programPath = join(path, PROGRAM_FILE);
     if (program !== undefined) replaceFile(programPath, program);
-    else StoreError.guard(programPath, () => rmSync(programPath, { force: true }));
+    else removeOwn(programPath);
   }
 }

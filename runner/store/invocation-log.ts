@@ -14,8 +14,8 @@ import { ifPossible } from '../../base/if-possible.ts';
 import type { Invocation, Op } from '../../checker/history.ts';
 import { OpenInvocations } from '../../checker/invocations.ts';
 import { AppendFile } from './append-file.ts';
+import { replaceFile } from './claim/own-files.ts';
 import { linesIn } from './lines-in.ts';
-import { replaceFile } from './replace-file.ts';
 
 const FILE = 'invocations.ndjson';
 

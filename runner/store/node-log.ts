@@ -1,9 +1,10 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { GrowingFloat64, GrowingInt32 } from '../../checker/typed-arrays/growing.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import { AppendFile } from './append-file.ts';
+import { createFile, removeOwn } from './claim/own-files.ts';
 import { StoreError } from './store-error.ts';
 
 /** As for the history; level 6 would take three times as long. */
@@ -95,10 +96,10 @@ export class NodeLog {
     const target = join(this.folder, `${this.node}-${number}.log.gz`);
     this.file.flush();
     StoreError.guard(target, () => {
-      writeFileSync(target, gzipSync(readFileSync(path), { level: GZIP_LEVEL }));
+      createFile(target, new Uint8Array(gzipSync(readFileSync(path), { level: GZIP_LEVEL })));
     });
     this.file.close();
-    rmSync(path);
+    removeOwn(path);
     full.path = target;
     rotated.push(full);
     this.current = new Segment(path);

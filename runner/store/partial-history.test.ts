@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
+import { ownFolder } from '../../testing/commands/temporary-folder.ts';
 import { HistoryFiles } from './history-files.ts';
 import { PartialHistory } from './partial-history.ts';
 
@@ -24,7 +24,7 @@ async function read(folder: string) {
 }
 
 test('an invocation is on disk whenever a full buffer has written later completions', async () => {
-  const folder = temporaryFolder();
+  const folder = ownFolder();
   const files = new HistoryFiles(folder);
   write(files, 1000);
   const { length, ...found } = await read(folder);
@@ -35,7 +35,7 @@ test('an invocation is on disk whenever a full buffer has written later completi
 });
 
 test('the log stays small, and keeps an operation in flight over many segments', async () => {
-  const folder = temporaryFolder();
+  const folder = ownFolder();
   const files = new HistoryFiles(folder, 1);
   write(files, 2000);
   await files.close();
@@ -46,7 +46,7 @@ test('the log stays small, and keeps an operation in flight over many segments',
 test.each(['history-000.ndjson', 'invocations.ndjson'])(
   'nothing is known to be in flight if %s was truncated afterwards',
   async (name) => {
-    const folder = temporaryFolder();
+    const folder = ownFolder();
     const files = new HistoryFiles(folder);
     write(files, 10);
     await files.close();

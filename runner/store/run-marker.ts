@@ -1,6 +1,8 @@
 /** A file that names the process of a run for as long as the run goes on. */
-import { appendFileSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+
+import { appendFileSync, readFileSync } from 'node:fs';
 import { ifPossible } from '../../base/if-possible.ts';
+import { removeOwn, truncateOwn } from './claim/own-files.ts';
 import { lives, thisPlace } from './live-process.ts';
 import type { RunFolder } from './run-folder.ts';
 
@@ -25,11 +27,11 @@ export class RunMarker {
 
   /** The folder may have been deleted or made read-only, which the run's own writes report. */
   releaseSpace(): void {
-    ifPossible(() => truncateSync(this.path, Buffer.byteLength(this.text)));
+    ifPossible(() => truncateOwn(this.path, Buffer.byteLength(this.text)));
   }
 
   remove(): void {
-    ifPossible(() => rmSync(this.path));
+    ifPossible(() => removeOwn(this.path));
   }
 }
 

@@ -7,13 +7,17 @@ import type { RunOptions } from '../settings/options.ts';
 import { portable, portablePath } from '../settings/project-path.ts';
 import { writeConfig, writePlan } from '../settings/write-yaml.ts';
 import { FileFormat } from './file-format.ts';
+import { replaceFile } from './claim/own-files.ts';
 import { makeFolder } from './make-folder.ts';
-import { replaceFile } from './replace-file.ts';
 import { StoreError } from './store-error.ts';
 
 /** Subfolder of the original run that holds the shrunk run, and its files. */
 const SHRUNK = 'shrunk';
-const FILES = { plan: 'plan.yaml', config: 'config.yaml', report: 'shrink.json' } as const;
+export const SHRUNK_FILES = {
+  plan: 'plan.yaml',
+  config: 'config.yaml',
+  report: 'shrink.json',
+} as const;
 
 const SHRINK_REPORT = new FileFormat<ShrinkReport>();
 
@@ -40,13 +44,13 @@ export function writeShrunkRun(
 
 /** Whether a configuration file is that of a shrunk run. */
 export function isShrunkConfig(file: string): boolean {
-  return resolve(file).endsWith(join(sep, SHRUNK, FILES.config));
+  return resolve(file).endsWith(join(sep, SHRUNK, SHRUNK_FILES.config));
 }
 
 /** The paths from here, which differ from the saved ones if the run was moved. */
 export function shrunkPaths(runDir: string, replayed?: ShrinkReport['replayed']): ShrunkPaths {
-  const plan = portablePath(join(runDir, SHRUNK, FILES.plan));
-  const config = portablePath(join(runDir, SHRUNK, FILES.config));
+  const plan = portablePath(join(runDir, SHRUNK, SHRUNK_FILES.plan));
+  const config = portablePath(join(runDir, SHRUNK, SHRUNK_FILES.config));
   const command =
     replayed === undefined
       ? formatCommand('run', [], { config, plan })
@@ -56,12 +60,12 @@ export function shrunkPaths(runDir: string, replayed?: ShrinkReport['replayed'])
 
 /** The shrink report of a run; undefined if the run was never shrunk. */
 export function readShrinkReport(runDir: string): ShrinkReport | undefined {
-  const file = join(runDir, SHRUNK, FILES.report);
+  const file = join(runDir, SHRUNK, SHRUNK_FILES.report);
   return existsSync(file) ? SHRINK_REPORT.read(file) : undefined;
 }
 
 /** Writes the report next to the files of the shrunk run. */
 export function writeShrinkReport(report: ShrinkReport): void {
-  const file = resolve(report.plan, '..', FILES.report);
+  const file = resolve(report.plan, '..', SHRUNK_FILES.report);
   replaceFile(file, `${JSON.stringify(SHRINK_REPORT.stamp(report), null, 2)}\n`);
 }

@@ -1,9 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
+import { ownFolder } from '../../testing/commands/temporary-folder.ts';
 import { SeriesCollector } from '../phases/series.ts';
 import { AppendFile } from './append-file.ts';
 import { HistoryFiles, readHistory } from './history-files.ts';
@@ -12,10 +12,7 @@ import { StoreError } from './store-error.ts';
 
 let folder = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'wavetank-'));
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
+  folder = ownFolder();
 });
 
 function op(index: number, f = 'transfer', invokedAtUs = 0, completedAtUs = index): Op {

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
+import { onlyOwnFilesChange } from './file-changes.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { missingPaths } from './missing-paths.ts';
 import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
@@ -171,4 +172,17 @@ test("the repository's files are listed, without installed or built ones", () =>
   expect(files).toContain('package.json');
   expect(files).toContain('cluster/sim/rng.ts');
   expect(files.filter((path) => /node_modules|dist\//.test(path))).toEqual([]);
+});
+
+test('a function that changes an existing file is found, unless the file must be new', () => {
+  const planted = [
+    "import fs, { openSync, readFileSync, rmSync as drop, createWriteStream } from 'node:fs';",
+    "import { writeFile } from 'node:fs/promises';",
+    "fs.renameSync(a, b); list.rename(a); openSync(a, 'r'); openSync(a, 'a+');",
+    "openSync(a, 'w');",
+    'createWriteStream(a);',
+    "createWriteStream(a, { flags: 'wx' });",
+  ];
+  expect(lines(onlyOwnFilesChange, planted.join('\n'), 'commands/a.ts')).toEqual([1, 2, 3, 4, 5]);
+  expect(onlyOwnFilesChange.applies('runner/store/claim/own-files.ts')).toBe(false);
 });

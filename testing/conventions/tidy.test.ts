@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { orderBan, platformBan, promiseBan } from './bans.ts';
+import { onlyOwnFilesChange } from './file-changes.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles, repositoryText } from './repository.ts';
@@ -18,6 +19,7 @@ const RULES = [
   nothingUnfinished,
   everyTestRuns,
   noNestedGenerator,
+  onlyOwnFilesChange,
 ];
 
 const files = repositoryFiles();

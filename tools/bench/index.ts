@@ -36,6 +36,7 @@ const ON_REQUEST: readonly string[] = [
   'long-fitted',
   'long-defects',
   'long-identity',
+  'long-soak',
   'long-laws',
   'long-comparisons',
 ] satisfies ScenarioName[];

@@ -25,6 +25,7 @@ import { comparisonPower } from './comparison-power.ts';
 import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
 import { fittedRun } from './fitted-run.ts';
+import { largeSoak } from './large-soak.ts';
 import { tryLaws } from './laws/index.ts';
 import { localRun } from './local-run.ts';
 import { longRun, TIPOCKET_ONLY } from './long-run.ts';
@@ -86,6 +87,7 @@ export const SCENARIOS = {
   'long-client-defects': defectsSeenByClients,
   'long-defects': defectsInDefaultLedger,
   'long-comparisons': comparisonPower,
+  'long-soak': () => largeSoak(builtFile('cli.js')),
   'long-laws': () => tryLaws(builtFile('cli.js')),
   'long-identity': () => defectIdentity(builtFile('cli.js')),
 } as const;

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replaceFile } from '../../runner/store/replace-file.ts';
+import { replaceFile } from '../../runner/store/claim/own-files.ts';
 import type { Checkout } from './checkout.ts';
 import { type MutantOutcome, MutantSoak } from './mutant-soak.ts';
 import type { Mutant } from './mutants.ts';

@@ -1,31 +1,24 @@
 /** The commit of the last night that passed, which is the base of the next night. */
+
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { ifPossible } from '../../../base/if-possible.ts';
 import { describeNight } from '../../../reports/failures/novelty.ts';
-import { FileFormat } from '../../../runner/store/file-format.ts';
-import { replaceFile } from '../../../runner/store/replace-file.ts';
+import { PASSED_NIGHT_FORMAT, readPassedNight } from '../../../runner/soak/read/last-passed.ts';
+import { replaceFile } from '../../../runner/store/claim/own-files.ts';
 import { versions } from '../../../runner/store/version.ts';
 
 export const LAST_PASSED = 'last-passed.json';
 
-interface PassedNight {
-  readonly commit: string;
-  readonly startedAt: string;
-}
-
-const PASSED_NIGHT = new FileFormat<PassedNight>();
-
 export function recordPassedNight(out: string, startedAt: string): void {
   const { commit } = versions();
   if (commit === undefined) return;
-  const night: PassedNight = { commit, startedAt };
-  replaceFile(join(out, LAST_PASSED), `${JSON.stringify(PASSED_NIGHT.stamp(night))}\n`);
+  const night = PASSED_NIGHT_FORMAT.stamp({ commit, startedAt });
+  replaceFile(join(out, LAST_PASSED), `${JSON.stringify(night)}\n`);
 }
 
 /** A revision for Git, and a sentence that says why it was chosen. */
 export function baseOfNight(out: string): { readonly revision: string; readonly reason: string } {
-  const night = readPassedNight(out);
+  const night = readPassedNight(join(out, LAST_PASSED));
   const itself = (why: string): ReturnType<typeof baseOfNight> => ({
     revision: 'HEAD',
     reason: `${why}, so this commit was its own base, and no regression could be found.`,
@@ -37,11 +30,4 @@ export function baseOfNight(out: string): { readonly revision: string; readonly 
   const { status } = spawnSync('git', ['cat-file', '-e', `${night.commit}^{commit}`]);
   if (status !== 0) return itself(`The checkout lacks the commit that passed on ${when}`);
   return { revision: night.commit, reason: `The base is the last night that passed, ${when}.` };
-}
-
-function readPassedNight(out: string): PassedNight | undefined {
-  const { commit = '', startedAt } =
-    ifPossible(() => PASSED_NIGHT.read(join(out, LAST_PASSED))) ?? {};
-  const isWhole = /^[0-9a-f]{40,64}$/.test(commit) && typeof startedAt === 'string';
-  return isWhole ? { commit, startedAt } : undefined;
 }

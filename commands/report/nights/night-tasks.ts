@@ -1,11 +1,14 @@
 /** The flags of `report` that a nightly workflow uses. They work on the whole results folder. */
+import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { formatSize } from '../../../base/size.ts';
 import { parseFlag, wallMs } from '../../../runner/request/parse-flags.ts';
 import { outOf } from '../../../runner/request/resolve.ts';
 import { BYTES } from '../../../runner/settings/scalar.ts';
+import { INDEX } from '../../../runner/soak/folder/soak-folder.ts';
 import { limitSize } from '../../../runner/soak/results-folder/limit-size.ts';
 import { pruneSoaks } from '../../../runner/soak/results-folder/prune.ts';
+import { isForeign } from '../../../runner/store/claim/own-files.ts';
 import { writeGithubNote, writeStepOutputs } from '../../shared/github-output.ts';
 import { addNightNote } from '../../shared/night-notes.ts';
 import type { ReportFlags } from '../report-options.ts';
@@ -21,7 +24,7 @@ export async function doNightTasks(flags: ReportFlags, notify: Notify): Promise<
   if (ageMs !== undefined) {
     const pruned = pruneSoaks(out, ageMs);
     notify(`deleted ${counted(pruned.length, 'soak')} from ${out}`);
-    if (pruned.length > 0) writePage({ kind: 'store', folder: out }, notify);
+    if (pruned.length > 0) updateIndex(out, notify);
   }
   if (maxBytes !== undefined) fitInto(out, maxBytes, notify);
   if (flags.lastPassed) {
@@ -33,10 +36,14 @@ export async function doNightTasks(flags: ReportFlags, notify: Notify): Promise<
   if (flags.night) reportNight(out);
 }
 
+function updateIndex(out: string, notify: Notify): void {
+  if (!isForeign(join(out, INDEX))) writePage({ kind: 'store', folder: out }, notify);
+}
+
 function fitInto(out: string, maxBytes: number, notify: Notify): void {
   const { runs, serverData, soaks, bytes } = limitSize(out, maxBytes);
   for (const folder of soaks) writePage({ kind: 'soak', folder }, notify);
-  if (soaks.length > 0) writePage({ kind: 'store', folder: out }, notify);
+  if (soaks.length > 0) updateIndex(out, notify);
   const deleted = [
     ...(runs > 0 ? [counted(runs, 'run')] : []),
     ...(serverData > 0 ? [`the servers' data of ${counted(serverData, 'run')}`] : []),

@@ -45,9 +45,9 @@ const STEPS = z.record(
 );
 
 export function readNight(out: string): Night {
-  const all = SoakFolder.all(out)
-    .flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? [])
-    .sort((a, b) => Date.parse(a.record.startedAt) - Date.parse(b.record.startedAt));
+  const all = SoakFolder.openAll(out).sort(
+    (a, b) => Date.parse(a.record.startedAt) - Date.parse(b.record.startedAt),
+  );
   const tonight = stampOfNight(all.at(-1));
   const folders = all.filter((folder) => isSameNight(stampOf(folder), tonight));
   const hasHistory = all.some(

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { closeSync, openSync, readSync, unlinkSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
+import { NewPath } from '../../../runner/store/claim/own-files.ts';
 
 const chunk = Buffer.alloc(65_536);
 
@@ -18,9 +19,9 @@ export class OutputFile {
   private partialLine = '';
 
   constructor(private readonly log: (line: string) => void) {
-    const path = join(tmpdir(), `wavetank-output-${randomUUID()}`);
-    this.descriptor = openSync(path, 'ax+', 0o600);
-    unlinkSync(path);
+    const file = new NewPath(join(tmpdir(), `wavetank-output-${randomUUID()}`));
+    this.descriptor = openSync(file.path, 'ax+', 0o600);
+    file.remove();
   }
 
   /** Logs the complete lines that are new. */

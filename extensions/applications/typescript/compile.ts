@@ -1,11 +1,12 @@
 /** Compiles each TypeScript file once, for all processes and runs. */
 
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { builtFile } from '../../../package-root.ts';
 import { decodeText } from '../../../runner/settings/decode-text.ts';
+import { replaceFile } from '../../../runner/store/claim/own-files.ts';
 import { unscoped } from '../node/scope.ts';
 import type { CompiledModule, ModuleSource } from './compiler.ts';
 import { compilerOptionsOf, type Format } from './project.ts';
@@ -32,10 +33,8 @@ export function compile(path: string, format: Format): CompiledModule {
 
 function save(file: string, text: string): void {
   try {
-    const temporary = `${file}.${process.hrtime.bigint()}`;
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(temporary, text);
-    renameSync(temporary, file);
+    replaceFile(file, text);
   } catch {
     // A read-only installation compiles every time.
   }

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { builtFile } from '../../../package-root.ts';
+import { removeOwn, temporaryFolder } from '../../../runner/store/claim/own-files.ts';
 import { readHistory } from '../../../runner/store/history-files.ts';
 import { readRunReport } from '../../../runner/store/read/report.ts';
 import type { Figures } from '../../../tools/bench/figures.ts';
@@ -42,7 +43,7 @@ export async function measure(): Promise<Figures> {
 }
 
 async function search(program: string, seed: string, time: string): Promise<Figures> {
-  const cwd = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
+  const cwd = temporaryFolder('bench');
   try {
     const flags = ['--target=local', `--for=${time}`, `--seed=${seed}`, '--json'];
     const run = execa(process.execPath, [program, 'run', 'memory', ...flags], {
@@ -59,6 +60,6 @@ async function search(program: string, seed: string, time: string): Promise<Figu
     const report = readRunReport(join(folder, 'report.json'));
     return await searchFigures(report, readHistory(folder));
   } finally {
-    rmSync(cwd, { recursive: true, force: true });
+    removeOwn(cwd);
   }
 }

@@ -1,7 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { removeOwn, temporaryFolder } from '../../../runner/store/claim/own-files.ts';
 import { lives } from '../../../runner/store/live-process.ts';
 
 const PREFIX = 'wavetank-servers-';
@@ -10,7 +11,7 @@ export const WORK_FOLDER_VARIABLE = 'WAVETANK_WORK_FOLDER';
 
 /** Creates a temporary folder whose name contains the ID of this process. */
 export function createWorkFolder(): string {
-  return mkdtempSync(join(tmpdir(), `${PREFIX}${process.pid}-`));
+  return temporaryFolder(`servers-${process.pid}`);
 }
 
 /**
@@ -26,9 +27,7 @@ export function killOrphans(): number {
     ifPossible(() => process.kill(Number(pid), 'SIGKILL'));
     roots.push(root);
   }
-  for (const root of new Set(roots)) {
-    rmSync(root, { recursive: true, force: true, maxRetries: 10 });
-  }
+  for (const root of new Set(roots)) removeOwn(root);
   return roots.length;
 }
 

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { chownSync, closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, closeSync, mkdirSync, openSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
@@ -8,6 +8,7 @@ import { UsageError } from '../../../base/usage-error.ts';
 import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
 import type { TargetKind } from '../../../nemesis/faults/targets.ts';
 import { localOptions } from '../../../runner/mysql-client/open-session.ts';
+import { createFile, removeOwn } from '../../../runner/store/claim/own-files.ts';
 import { ClientLink } from '../connect/client-link.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../connect/components.ts';
 import { httpCheck, PATIENT_MS, portCheck, sqlCheck } from '../connect/health-checks.ts';
@@ -155,7 +156,7 @@ export class ServerProcess {
     mkdirSync(folder, { mode: 0o700 });
     this.isSecured = false;
     for (const [name, text] of Object.entries(kind.files)) {
-      writeFileSync(join(folder, name), this.fill(text));
+      createFile(join(folder, name), this.fill(text));
     }
     if (this.account !== undefined) chownSync(folder, this.account.uid, this.account.gid);
     if (kind.prepare === undefined) return;
@@ -222,7 +223,7 @@ export class ServerProcess {
     this.kill();
     await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';
-    rmSync(folder, { recursive: true });
+    removeOwn(folder);
     this.log.reopen();
     await this.prepare();
     this.configFlag = [overrideConfig(folder, kind.command.map(this.fill), config)];

@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parse, stringify } from 'smol-toml';
+import { replaceFile } from '../../../runner/store/claim/own-files.ts';
 
 const CONFIG_FLAG = /^--?config(?:=(.+))?$/;
 
@@ -25,6 +26,6 @@ export function overrideConfig(
   const kept = given.filter(([key]) => !Object.hasOwn(changes, key.toLowerCase()));
   const config = Object.fromEntries([...kept, ...integers]);
   const path = join(folder, 'wavetank.toml');
-  writeFileSync(path, stringify(config, { numbersAsFloat: true }));
+  replaceFile(path, stringify(config, { numbersAsFloat: true }));
   return `--config=${path}`;
 }

@@ -1,7 +1,5 @@
 /** Runs a seed again on one of the two builds, and keeps nothing but its violations. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+
 import { span } from '../../../base/virtual-time.ts';
 import { compose } from '../../../checker/checker.ts';
 import type { Violation } from '../../../rules/violation.ts';
@@ -10,6 +8,7 @@ import type { CompareRequest } from '../../../runner/run/open-run.ts';
 import { SILENT } from '../../../runner/run/progress.ts';
 import { run } from '../../../runner/run/run.ts';
 import { violationsOfRun } from '../../../runner/signatures/violations.ts';
+import { removeOwn, temporaryFolder } from '../../../runner/store/claim/own-files.ts';
 import type { IsEnough, SeedRepetition } from './by-seed.ts';
 import { onBase, type Sides } from './sides.ts';
 
@@ -37,7 +36,7 @@ export async function repeatRun(
     if (state.violations.length > known) seen = violationsIn(state.resultSoFar());
     known = state.violations.length;
   };
-  const out = mkdtempSync(join(tmpdir(), 'wavetank-repetition-'));
+  const out = temporaryFolder('repetition');
   try {
     const { summary } = await run({
       options: side === 'base' ? onBase(options) : options,
@@ -53,6 +52,6 @@ export async function repeatRun(
     const isComplete = summary.checks[0]?.verdict === 'valid' && summary.verdict !== 'unknown';
     return { violations: [...seen, ...(summary.violations ?? [])], isComplete };
   } finally {
-    rmSync(out, { recursive: true, force: true });
+    removeOwn(out);
   }
 }

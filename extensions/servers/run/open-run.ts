@@ -4,7 +4,6 @@
  * and `real-checker.ts` the checks that only real servers have.
  */
 
-import { rmSync } from 'node:fs';
 import { formatFlags } from '../../../base/format-command.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { compose } from '../../../checker/checker.ts';
@@ -21,6 +20,7 @@ import type {
   SaveLate,
 } from '../../../runner/run/open-run.ts';
 import { execute } from '../../../runner/run/open-run.ts';
+import { removeOwn } from '../../../runner/store/claim/own-files.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
 import { buildsOf, checkBase, comparerOf, SearchSamples } from '../regressions/index.ts';
@@ -100,7 +100,7 @@ function withoutUnneededData(result: PhasesResult, folder: RunFolder): PhasesRes
   const { ofServers, checks } = result;
   const { data, ...summary } = ofServers?.summary ?? {};
   if (data === undefined || compose(checks).verdict !== 'valid') return result;
-  rmSync(folder.file(FILES.serverData), { recursive: true, force: true });
+  removeOwn(folder.file(FILES.serverData));
   return { ...result, ofServers: { ...ofServers, summary: summary as ServersSummary } };
 }
 

@@ -1,8 +1,8 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { ownFolder } from '../../../testing/commands/temporary-folder.ts';
 import { type FolderOwner, lockFolder } from './folder-lock.ts';
 
 /** Two containers with the same process id in different namespaces. */
@@ -13,10 +13,9 @@ const HEARTBEAT = { everyMs: 100, timeoutMs: 1500 };
 let folder = '';
 let file = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'wavetank-claim-'));
+  folder = ownFolder();
   file = join(folder, 'soak.pid');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const never = (): void => expect.unreachable('the folder was not taken');
 

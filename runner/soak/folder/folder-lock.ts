@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import { createFile } from '../../store/create-file.ts';
+import { createFile, moveOwn, overwriteOwn, removeOwn } from '../../store/claim/own-files.ts';
 import { lives, thisPlace } from '../../store/live-process.ts';
-import { StoreError } from '../../store/store-error.ts';
 
 /**
  * Two soaks in one folder would delete each other's runs, so the running soak holds a lock file
@@ -53,13 +52,13 @@ export async function lockFolder(
   const isMine = (): boolean => read(path).startsWith(signature);
   const timer = setInterval(() => {
     beat++;
-    if (isMine()) writeFileSync(path, text(), { flag: 'r+' });
+    if (isMine()) ifPossible(() => overwriteOwn(path, text()));
     else lost();
   }, heartbeat.everyMs);
   timer.unref();
   return () => {
     clearInterval(timer);
-    if (isMine()) rmSync(path, { force: true });
+    if (isMine()) ifPossible(() => removeOwn(path));
   };
 }
 
@@ -101,13 +100,9 @@ async function removeIfAbandoned(
 /** Removes an abandoned file, unless another soak has just replaced it with its own. */
 function remove(path: string, text: string): void {
   const aside = `${path}.${randomUUID()}`;
-  try {
-    renameSync(path, aside);
-    if (read(aside) === text) rmSync(aside);
-    else renameSync(aside, path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw new StoreError(path, error);
-  }
+  if (!moveOwn(path, aside)) return;
+  if (read(aside) === text) removeOwn(aside);
+  else moveOwn(aside, path);
 }
 
 /** Returns an empty string if the file does not exist. */

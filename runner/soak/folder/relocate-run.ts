@@ -5,8 +5,8 @@ import { PROGRAM_NAME, quoted } from '../../../base/format-command.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../../reports/html/template.ts';
 import type { RunRecord } from '../../store/read/record.ts';
-import { replaceFile } from '../../store/replace-file.ts';
 import { FILES, RunFolder } from '../../store/run-folder.ts';
+import { isForeign, replaceFile } from '../../store/claim/own-files.ts';
 import { readShrinkReport, writeShrinkReport } from '../../store/shrunk-files.ts';
 
 /** Old path to new path. */
@@ -29,9 +29,10 @@ export function relocateRun(path: string, sources: Renames): void {
   const renames = new Map([...sources, ...formerPaths(folder).map((old) => [old, path] as const)]);
   const rewrite = (name: string, change: (text: string) => string): void => {
     const file = folder.file(name);
-    if (!existsSync(file)) return;
+    if (!existsSync(file) || isForeign(file)) return;
     const text = readFileSync(file, 'utf8');
-    const changed = change(text);
+    // A damaged file keeps its paths.
+    const changed = ifPossible(() => change(text)) ?? text;
     if (changed !== text) replaceFile(file, changed);
   };
   const inJson = (text: string): string => {

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
+import { ownFolder } from '../../../testing/commands/temporary-folder.ts';
 import { sampleResult } from '../../../testing/samples/sample-soak.ts';
 import { ResultsLog } from './results-log.ts';
 
 function logWith(text: string): string {
-  const path = join(temporaryFolder(), 'ledger.ndjson');
+  const path = join(ownFolder(), 'ledger.ndjson');
   writeFileSync(path, text);
   return path;
 }

@@ -1,5 +1,6 @@
-import { existsSync, truncateSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { AppendFile } from '../../store/append-file.ts';
+import { truncateOwn } from '../../store/claim/own-files.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { type LinePosition, type LogLine, LogReader, RESULT_FORMAT } from '../read/log-lines.ts';
 import { compareSeeds, isFinal, type SeedResult, supersedes } from './seed-result.ts';
@@ -118,7 +119,7 @@ export class ResultsLog implements Iterable<SeedResult> {
     const { lastLine, path } = this;
     const isOpen = lastLine?.isTerminated === false;
     if (isOpen && lastLine.result === undefined) {
-      StoreError.guard(path, () => truncateSync(path, lastLine.offset));
+      truncateOwn(path, lastLine.offset);
       this.bytes = lastLine.offset;
     }
     const file = new AppendFile(path);

@@ -1,10 +1,21 @@
-import { existsSync, lstatSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { findSource } from '../../settings/project-path.ts';
+import {
+  createFile,
+  type FileContent,
+  isForeign,
+  isTaken,
+  removeIfEmpty,
+  removeOwn,
+  replaceFile,
+} from '../../store/claim/own-files.ts';
+import { isReallyIn } from '../../store/claim/ownership.ts';
+import { LaterFormatError } from '../../store/file-format.ts';
 import { makeFolder, newFolder } from '../../store/make-folder.ts';
-import { type FileContent, replaceFile } from '../../store/replace-file.ts';
+import { removeRun } from '../../store/remove-run.ts';
 import { foldersIn, isSeed, runsIn } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { versions } from '../../store/version.ts';
@@ -14,6 +25,7 @@ import type { SoakReport } from '../summary/soak-report.ts';
 import type { Swarm } from '../swarm.ts';
 import type { Digests } from './digests.ts';
 import { inProject, withFiles } from './plan-files.ts';
+import { ResultsLog } from './results-log.ts';
 import type { Shard } from './soak-seeds.ts';
 
 export const SOAK_FILES = {
@@ -78,6 +90,8 @@ export class SoakFolder {
   private constructor(
     readonly path: string,
     readonly record: SoakRecord,
+    /** Whether `soak.json` cannot be read, so that `record` is only a substitute. */
+    readonly isRecordLost = false,
   ) {}
 
   /** Creates the folder at `path`, or in the results folder, named after the current time. */
@@ -122,10 +136,23 @@ export class SoakFolder {
 
   /** Every soak in `out`, sorted by name, which is oldest first for default names. */
   static all(out: string): string[] {
-    const parent = join(out, SOAKS);
-    if (!existsSync(parent)) return [];
-    const paths = readdirSync(parent).map((name) => join(parent, name));
-    return paths.filter(SoakFolder.isOne).sort((a, b) => (a < b ? -1 : 1));
+    return candidatesIn(out).filter(SoakFolder.isOne);
+  }
+
+  /** The soaks of a store for a view, which must not leave out one that has lost its record. */
+  static openAll(out: string): SoakFolder[] {
+    return candidatesIn(out).flatMap((path) => SoakFolder.openAny(path) ?? []);
+  }
+
+  /** Like `open`, but also without a readable record. Undefined if the folder has no soak. */
+  static openAny(path: string): SoakFolder | undefined {
+    try {
+      return SoakFolder.open(path);
+    } catch (error) {
+      const record =
+        error instanceof LaterFormatError ? undefined : ifPossible(() => substituteRecord(path));
+      return record && new SoakFolder(path, record, true);
+    }
   }
 
   /** Finds a soak by the path of its folder, by the folder's name, or as `last`. */
@@ -175,8 +202,7 @@ export class SoakFolder {
   /** Deletes what states the verdict of an earlier session, which a new one may change. */
   removeSummaries(): void {
     const { summary, figures, junit, text } = SOAK_FILES;
-    for (const path of [summary, figures, junit, text].map((name) => this.file(name)))
-      StoreError.guard(path, () => rmSync(path, { force: true }));
+    for (const name of [summary, figures, junit, text]) removeOwn(this.file(name));
   }
 
   write(name: string, text: FileContent): void {
@@ -198,10 +224,13 @@ export class SoakFolder {
     return relative(this.path, path);
   }
 
-  /** Deletes the runs of a seed. */
+  /** Deletes the runs of a seed, and leaves any other file. */
   removeRuns(seed: string): void {
     const path = this.runsOf(seed);
-    StoreError.guard(path, () => rmSync(path, { recursive: true, force: true }));
+    for (const run of runsIn(path)) if (isReallyIn(this.path, run)) removeRun(run);
+    const workerLog = join(path, 'worker.log');
+    if (!isForeign(workerLog)) removeOwn(workerLog);
+    removeIfEmpty(path);
   }
 
   savedSeeds(): string[] {
@@ -210,6 +239,31 @@ export class SoakFolder {
       .map((path) => basename(path))
       .filter(isSeed);
   }
+}
+
+function candidatesIn(out: string): string[] {
+  return (ifPossible(() => foldersIn(join(out, SOAKS))) ?? []).sort((a, b) => (a < b ? -1 : 1));
+}
+
+/** What the other files say about a soak; undefined if they show none. */
+function substituteRecord(path: string): SoakRecord | undefined {
+  const swarm = { pins: {}, nemeses: [], runTime: { fromUs: 0, toUs: 0 } };
+  const plan = { case: 'unknown', swarm, checkDeterminism: false };
+  const summary = readSoakSummary(join(path, SOAK_FILES.summary), plan);
+  const log = join(path, SOAK_FILES.results);
+  if (
+    summary === undefined &&
+    new ResultsLog(log).size === 0 &&
+    !existsSync(join(path, SOAK_FILES.lock))
+  )
+    return undefined;
+  return {
+    schema: 'wavetank.soak-record/1',
+    startedAt: summary?.startedAt ?? statSync(log).mtime.toISOString(),
+    versions: { wavetank: '', node: '' },
+    plan: { ...plan, case: summary?.case ?? plan.case },
+    seeds: summary?.seeds.range ?? '',
+  };
 }
 
 /** When a soak began, in ms. If its record is damaged, the time of that file has to do. */
@@ -222,7 +276,7 @@ function startOf(path: string): number {
 function claimFolder(path: string, record: string): void {
   const file = join(path, SOAK_FILES.record);
   const taken = Object.values(SOAK_FILES).find(
-    (name) => name !== SOAK_FILES.record && lstatSync(join(path, name), { throwIfNoEntry: false }),
+    (name) => name !== SOAK_FILES.record && isTaken(join(path, name)),
   );
   if (taken !== undefined) {
     throw new UsageError(
@@ -230,12 +284,6 @@ function claimFolder(path: string, record: string): void {
     );
   }
   StoreError.guard(path, () => makeFolder(path));
-  try {
-    writeFileSync(file, record, { flag: 'wx' });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST')
-      throw new UsageError(`another soak has just begun in ${path}: name a new folder`);
-    rmSync(file, { force: true });
-    throw new StoreError(file, error);
-  }
+  if (!createFile(file, record))
+    throw new UsageError(`another soak has just begun in ${path}: name a new folder`);
 }

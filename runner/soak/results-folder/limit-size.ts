@@ -1,10 +1,11 @@
-import { lstatSync, readdirSync, rmSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeOwn } from '../../store/claim/own-files.ts';
+import { removeRun } from '../../store/remove-run.ts';
 import { FILES } from '../../store/run-folder.ts';
-import { StoreError } from '../../store/store-error.ts';
 import type { SoakFolder } from '../folder/soak-folder.ts';
 import { readSoak } from '../state/read-soak.ts';
-import { ownRuns, ownSoaks } from './own-files.ts';
+import { ownRuns, ownSoaks } from './deletable.ts';
 
 export interface SizeLimitResult {
   /** Number of deleted runs. */
@@ -39,17 +40,26 @@ export function limitSize(out: string, maxBytes: number): SizeLimitResult {
   // A run that exceeds the limit alone must go anyway, so no other run is deleted for its sake.
   const isTooLarge = (run: SizedRun): number => Number(run.bytes > maxBytes);
   all.sort((a, b) => isTooLarge(b) - isTooLarge(a) || b.rank - a.rank || b.bytes - a.bytes);
-  const deleteWhileTooLarge = (runs: SizedRun[], pathOf: (run: SizedRun) => string): SizedRun[] =>
+  const deleteWhileTooLarge = (
+    runs: SizedRun[],
+    pathOf: (run: SizedRun) => string,
+    remove: (path: string) => void,
+  ): SizedRun[] =>
     runs.filter((run) => {
       const path = pathOf(run);
       const size = bytes > maxBytes ? sizeOf(path) : 0;
-      if (size > 0) StoreError.guard(path, () => rmSync(path, { recursive: true }));
-      bytes -= size;
-      return size > 0;
+      if (size === 0) return false;
+      remove(path);
+      bytes -= size - sizeOf(path);
+      return true;
     });
-  const withoutData = deleteWhileTooLarge(all, ({ path }) => join(path, FILES.serverData));
+  const withoutData = deleteWhileTooLarge(
+    all,
+    ({ path }) => join(path, FILES.serverData),
+    removeOwn,
+  );
   const logged = all.filter(({ isOnlyEvidence }) => !isOnlyEvidence);
-  const deleted = deleteWhileTooLarge(logged, ({ path }) => path);
+  const deleted = deleteWhileTooLarge(logged, ({ path }) => path, removeRun);
   return {
     runs: deleted.length,
     serverData: withoutData.filter((run) => !deleted.includes(run)).length,

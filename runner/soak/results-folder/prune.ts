@@ -1,10 +1,9 @@
-import { rmdirSync, rmSync, unlinkSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { removeIfEmpty, removeOwn } from '../../store/claim/own-files.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { versions } from '../../store/version.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
-import { ownRuns, ownSoaks } from './own-files.ts';
+import { ownSoaks } from './deletable.ts';
 
 /**
  * Deletes the soaks that began more than `ageMs` ago, and those of an earlier attempt of this run
@@ -27,17 +26,10 @@ function isOfEarlierAttempt(soak: SoakFolder): boolean {
 }
 
 function remove(soak: SoakFolder): void {
-  for (const run of ownRuns(soak)) {
-    rmSync(run, { recursive: true });
-    removeIfEmpty(dirname(run), dirname(dirname(run)));
-  }
+  for (const seed of ifPossible(() => soak.savedSeeds()) ?? []) soak.removeRuns(seed);
   const { record, runs, ...files } = SOAK_FILES;
-  for (const name of Object.values(files)) ifPossible(() => unlinkSync(soak.file(name)));
+  for (const name of Object.values(files)) ifPossible(() => removeOwn(soak.file(name)));
   // The record goes last, so that an interrupted deletion is completed by the next one.
-  unlinkSync(soak.file(record));
+  removeOwn(soak.file(record));
   removeIfEmpty(soak.file(runs), soak.path);
-}
-
-function removeIfEmpty(...folders: readonly string[]): void {
-  for (const folder of folders) ifPossible(() => rmdirSync(folder));
 }

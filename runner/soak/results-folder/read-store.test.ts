@@ -122,6 +122,6 @@ test('a run is appended to the index, unless that is missing or from 0.1.0', () 
   const longer = add('8');
   expect(longer.startsWith(page)).toBe(true);
   expect(longer.slice(page.length)).toContain('"seed":"8"');
-  writeFileSync(join(out, INDEX), '<html>a page of 0.1.0</html>\n');
-  expect(add('9')).not.toContain('0.1.0');
+  writeFileSync(join(out, INDEX), `${page}a page of 0.1.0</html>\n`);
+  expect(add('9')).not.toContain('a page of 0.1.0');
 });

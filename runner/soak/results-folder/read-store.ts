@@ -38,8 +38,11 @@ const UNFINISHED = 'not finished';
  * @param elsewhere additional soak folders, which may be outside the store
  */
 export function readStore(out: string, elsewhere: readonly string[] = []): StoreIndex {
-  const paths = new Set([...SoakFolder.all(out), ...elsewhere].map((path) => resolve(path)));
-  const soaks = [...paths].flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? []);
+  const all = [
+    ...SoakFolder.openAll(resolve(out)),
+    ...elsewhere.flatMap((path) => SoakFolder.openAny(resolve(path)) ?? []),
+  ];
+  const soaks = [...new Map(all.map((soak) => [soak.path, soak])).values()];
   const kept = soaks.flatMap((soak) =>
     soak.savedRunFolders().flatMap((path) => indexRun(out, path, basename(soak.path))),
   );
@@ -52,8 +55,8 @@ export function readStore(out: string, elsewhere: readonly string[] = []): Store
 
 /** The readable soaks of a store, newest first, without reading their runs. */
 export function readSoaks(out: string): IndexedSoak[] {
-  return SoakFolder.all(out)
-    .flatMap((path) => ifPossible(() => indexSoak(out, SoakFolder.open(path))) ?? [])
+  return SoakFolder.openAll(out)
+    .flatMap((soak) => ifPossible(() => indexSoak(out, soak)) ?? [])
     .sort(newestFirst);
 }
 

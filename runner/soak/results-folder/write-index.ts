@@ -5,13 +5,13 @@ import { linkTo } from '../../../reports/html/link.ts';
 import type { ResultComparison } from '../../../reports/model/comparison.ts';
 import { comparisonPage, comparisonPath } from '../../compare/comparison-page.ts';
 import { AppendFile } from '../../store/append-file.ts';
+import { claim, replaceFile } from '../../store/claim/own-files.ts';
 import { makeFolder } from '../../store/make-folder.ts';
-import { replaceFile } from '../../store/replace-file.ts';
 import { FILES, runsIn } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
-import { isClosedPage } from '../../store/upgrade/index-page.ts';
 import { INDEX, SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import { readTrends } from '../nights/trends.ts';
+import { acceptsRows } from '../read/index-page.ts';
 import { indexRun, readStore } from './read-store.ts';
 
 /**
@@ -24,6 +24,7 @@ export function writeIndex(
   notify: (text: string) => void,
 ): void {
   const path = join(out, INDEX);
+  claim(path);
   const [runsBefore, soaksBefore] = [runStates(out), soakStates(out)];
   let text: string;
   try {
@@ -91,7 +92,8 @@ export function startIndex(out: string): void {
 export function addToIndex(out: string, run: string, notify: (text: string) => void): void {
   const path = join(out, INDEX);
   try {
-    if (existsSync(path) && !isClosedPage(path)) append(out, run);
+    claim(path);
+    if (existsSync(path) && acceptsRows(path)) append(out, run);
     else writeIndex(out, [], notify);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

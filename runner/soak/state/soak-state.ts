@@ -38,7 +38,8 @@ export function readSoakState(folder: SoakFolder, { needsLog = false } = {}): So
   const lock = lockState(folder.file(SOAK_FILES.lock));
   const report = folder.readSummary();
   const readLog = (): ResultsLog => new ResultsLog(folder.file(SOAK_FILES.results));
-  if (lock === 'free' && report && !needsLog && isEvidentlyCurrent(folder, report))
+  const mayStand = lock === 'free' && !needsLog && !folder.isRecordLost;
+  if (mayStand && report && isEvidentlyCurrent(folder, report))
     return { status: 'ended', ending: report.ending, report, unloggedRuns: [], log: readLog };
 
   const log = readLog();
@@ -46,6 +47,13 @@ export function readSoakState(folder: SoakFolder, { needsLog = false } = {}): So
   const unloggedRuns = includeUnloggedFailures(folder, log, report);
   const found = { unloggedRuns, log: () => log };
   if (lock === 'held') return { ...found, status: 'running', ending: 'time' };
+  if (folder.isRecordLost)
+    return {
+      ...found,
+      status: 'damaged',
+      ending: 'damaged',
+      error: `${SOAK_FILES.record} cannot be read`,
+    };
   const hasSummary = existsSync(folder.file(SOAK_FILES.summary));
   if (lock === 'abandoned' || !hasSummary) return { ...found, status: 'killed', ending: 'stopped' };
   if (report && mismatch === undefined && unloggedRuns.length === 0)

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleResult, sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
 import { SoakSummary } from './soak-summary.ts';
+import { extentOf } from './soak-totals.ts';
 
 const RESULTS = Array.from({ length: 900 }, (_, at) => {
   const check = at % 3 === 0 ? 'bank.balances' : 'quota.no-panic';
@@ -25,4 +26,11 @@ test('the others still count, in any order', () => {
   ]);
   expect(report.harms.map(({ count }) => count)).toEqual([300, 600]);
   expect(sampleSoakReport(RESULTS.toReversed()).failures).toEqual(report.failures);
+});
+
+test('seeds that ended early had all checks only if they passed', () => {
+  const extent = (outcome: 'valid' | 'invalid'): string =>
+    extentOf(sampleSoakReport([sampleResult('1', { outcome, endedEarly: true })]));
+  expect(extent('valid')).toContain('(1 ended early, with all checks)');
+  expect(extent('invalid')).toContain('(1 ended early)');
 });

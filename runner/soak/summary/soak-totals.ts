@@ -36,7 +36,9 @@ export function extentOf(report: SoakReport): string {
   const { seeds, simulatedSeconds, wallSeconds } = report;
   const { done, endedEarly = 0 } = seeds;
   if (done === 0) return 'nothing was tested';
-  const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early, with all checks)` : '';
+  // A seed that failed may have been killed before its final checks.
+  const checks = seeds.outcomes.valid === done ? ', with all checks' : '';
+  const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early${checks})` : '';
   const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
   return `${counted(done, 'seed')}${early}, ${times}`;
 }

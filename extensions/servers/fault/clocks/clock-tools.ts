@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { findProgram } from '../../../../runner/settings/find-program.ts';
-import { replaceFile } from '../../../../runner/store/replace-file.ts';
+import { replaceFile } from '../../../../runner/store/claim/own-files.ts';
 import { fillIn } from '../../process/cluster-file.ts';
 import type { ServerProcess } from '../../process/server-process.ts';
 

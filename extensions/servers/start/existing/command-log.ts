@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, rmSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NewPath } from '../../../../runner/store/claim/own-files.ts';
 import { entryIn } from '../../logs/entry-stream.ts';
 import type { LogEnd } from '../../logs/log-positions.ts';
 import { LogTail } from '../../logs/log-tail.ts';
@@ -22,6 +23,7 @@ export interface NewLines {
 export class CommandLog {
   private readonly before: string;
   private readonly after: string;
+  private readonly copies: readonly NewPath[];
 
   /** @param folder for the two copies */
   constructor(
@@ -30,6 +32,7 @@ export class CommandLog {
   ) {
     this.before = join(folder, `${randomUUID()}.log`);
     this.after = join(folder, `${randomUUID()}.log`);
+    this.copies = [new NewPath(this.before), new NewPath(this.after)];
   }
 
   /** Resolves to the lines since the end of an earlier run. Rejects if the command fails. */
@@ -57,7 +60,7 @@ export class CommandLog {
   }
 
   dispose(): void {
-    for (const path of [this.before, this.after]) rmSync(path, { force: true });
+    for (const copy of this.copies) copy.remove();
   }
 
   private async fetchTo(path: string): Promise<void> {

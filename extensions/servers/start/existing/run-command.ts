@@ -1,9 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { findProgram } from '../../../../runner/settings/find-program.ts';
+import { NewPath } from '../../../../runner/store/claim/own-files.ts';
 import { killProcessTree, killProcessTreeNow } from './process-tree.ts';
 
 /** Lines of output that an error message quotes. */
@@ -36,11 +37,11 @@ const running = new Set<number>();
 
 /** @param folder for a temporary file */
 export async function runCommand(command: UserCommand, folder: string): Promise<CommandResult> {
-  const output = join(folder, randomUUID());
+  const output = new NewPath(join(folder, randomUUID()));
   try {
-    return await runToFile(command, output);
+    return await runToFile(command, output.path);
   } finally {
-    rmSync(output, { force: true });
+    output.remove();
   }
 }
 

@@ -1,9 +1,9 @@
-import { lstatSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ifPossible } from '../../../../base/if-possible.ts';
+import { moveOwn, removeOwn, replaceFile } from '../../../../runner/store/claim/own-files.ts';
 import { lives, thisPlace } from '../../../../runner/store/live-process.ts';
-import { replaceFile } from '../../../../runner/store/replace-file.ts';
 import { createWorkFolder, ownerOf } from '../../process/orphans.ts';
 import { killRunningCommands, runAtExit, runCommand, type UserCommand } from './run-command.ts';
 
@@ -46,7 +46,7 @@ export class UndoJournal {
   /** Leaves the pending commands to the next start. */
   close(): void {
     process.off('exit', this.undoAtExit);
-    if (this.pending.size === 0) rmSync(this.folder, { recursive: true, force: true });
+    if (this.pending.size === 0) removeOwn(this.folder);
   }
 
   private readonly undoAtExit = (): void => {
@@ -69,11 +69,9 @@ export async function undoLeftovers(say: (text: string) => void): Promise<number
     const pending = abandonedIn(found, ownerOf(name));
     if (pending === undefined) continue;
     const folder = createWorkFolder();
-    try {
-      renameSync(found, folder);
-    } catch {
+    if (!ifPossible(() => moveOwn(found, folder))) {
       // Another process took it over first.
-      rmSync(folder, { recursive: true });
+      removeOwn(folder);
       continue;
     }
     count += pending.length;
@@ -88,7 +86,7 @@ export async function undoLeftovers(say: (text: string) => void): Promise<number
       say(`could not undo ${undo.fault}: ${failure}; if the server is healthy, remove ${folder}`);
     }
     if (failed.length > 0) write(folder, failed);
-    else rmSync(folder, { recursive: true });
+    else removeOwn(folder);
   }
   return count;
 }

@@ -1,7 +1,7 @@
 /** What Wavetank may delete from a results folder: only what it has certainly written itself. */
-import { realpathSync } from 'node:fs';
-import { join, relative } from 'node:path';
+
 import { ifPossible } from '../../../base/if-possible.ts';
+import { isReallyIn } from '../../store/claim/ownership.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { lockState } from '../folder/folder-lock.ts';
 import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
@@ -19,9 +19,4 @@ export function ownRuns(soak: SoakFolder): string[] {
   return (ifPossible(() => soak.savedRunFolders()) ?? []).filter(
     (path) => isReallyIn(soak.path, path) && ifPossible(() => new RunFolder(path).readRecord()),
   );
-}
-
-export function isReallyIn(parent: string, path: string): boolean {
-  const expected = (): string => join(realpathSync(parent), relative(parent, path));
-  return ifPossible(() => realpathSync(path) === expected()) ?? false;
 }
