@@ -84,6 +84,21 @@ describe('a run is checked against its own contract', () => {
     );
   });
 
+  test.each([
+    ['valid', 'unknown'],
+    ['invalid', 'invalid'],
+  ])('and a truncated history of a run that was %s is %s, and says so', async (saved, verdict) => {
+    const summary = { verdict: saved, cause: 'a panic', operations: { ok: 9, fail: 0, info: 0 } };
+    const checked = await checkRun(
+      save('list-append', { isolation: 'repeatable-read' }, SKEW, summary),
+      {},
+    );
+    expect(checked.verdict).toBe(verdict);
+    const text = renderHistory(checked, false);
+    expect(text).toMatch(/the history is truncated: it has \d of at least 9 operations/);
+    expect(text).not.toContain('outside its history');
+  });
+
   test('also if only a file of its history is named', async () => {
     const folder = save('monotonic', {}, [
       { f: 'setup', value: { dialect: 'tidb' } },

@@ -1,6 +1,8 @@
+import { count, counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
+import { totalOf } from '../../checker/counters.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { MAY_EXPLAIN } from '../../checker/missing-writes.ts';
@@ -15,6 +17,7 @@ import { isForeign, labelOfRun } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
+import { loggedLength } from '../../runner/store/invocation-log.ts';
 import { PartialHistory } from '../../runner/store/partial-history.ts';
 import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
 import { runNamed } from '../shared/saved-run.ts';
@@ -34,7 +37,12 @@ export async function checkRun(
 ): Promise<CheckedHistory> {
   const folder = await runNamed(name, flags);
   const status = readRunStatus(folder);
-  if (status.partialHistory) return checkPart(folder.path, status, request);
+  if (status.partialHistory) {
+    const problem = `the history is incomplete: ${whyUnfinished(status) ?? 'its end was not saved'}`;
+    return checkPart(folder.path, status, request, problem);
+  }
+  const truncation = await truncationOf(folder.path, status);
+  if (truncation !== undefined) return checkPart(folder.path, status, request, truncation);
   const part = wasAborted(status) ? new PartialHistory(folder.path) : undefined;
   const checked = await checkAgain(folder.path, status.options, request, part);
   if (status.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;
@@ -42,14 +50,23 @@ export async function checkRun(
   return { ...checked, runVerdict: 'invalid', notes: [...checked.notes, note] };
 }
 
+/** Undefined if the history has as many operations as the run's other files say it had. */
+async function truncationOf(path: string, { summary }: RunStatus): Promise<string | undefined> {
+  const least = Math.max(await loggedLength(path), totalOf(summary?.operations));
+  let length = 0;
+  for await (const _ of readHistory(path)) length++;
+  if (length >= least) return undefined;
+  return `the history is truncated: it has ${count(length)} of at least ${counted(least, 'operation')}`;
+}
+
 /** A partial history is never valid, and the violation that its run has saved decides. */
 async function checkPart(
   path: string,
   status: RunStatus,
   request: CheckRequest,
+  problem: string,
 ): Promise<CheckedHistory> {
   const { options } = status;
-  const problem = `the history is incomplete: ${whyUnfinished(status) ?? 'its end was not saved'}`;
   const isEmpty = !(await hasWorkload(path));
   const checked = isEmpty
     ? historyOf([], { all: 0, ok: 0 }, path, labelOfRun(options))

@@ -6,10 +6,10 @@ import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
+import { replaceFile } from '../../runner/store/claim/own-files.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { REPRODUCTION } from '../../runner/store/read/report.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
-import { replaceFile } from '../../runner/store/claim/own-files.ts';
 
 /** Folder of all reproductions inside the store. */
 export const REPRODUCTIONS = 'reproduce';

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { ifPossible } from '../../base/if-possible.ts';
 import { span } from '../../base/virtual-time.ts';
 import { leadingHarms } from '../../reports/failures/describe.ts';
 import { linkTo } from '../../reports/html/link.ts';
@@ -118,7 +119,11 @@ function withExistingFiles({ folder }: SoakReport, group: FailureGroup): Failure
 function shrunkLinksOf(report: SoakReport): SoakPageData['shrunkLinks'] {
   const shrunk = report.failures.filter(({ smallest }) => smallest !== undefined);
   const linkOf = (runDir: string): string =>
-    linkInRun(report, runDir, readShrinkReport(join(report.folder, runDir))?.report);
+    linkInRun(
+      report,
+      runDir,
+      ifPossible(() => readShrinkReport(join(report.folder, runDir)))?.report,
+    );
   return Object.fromEntries(shrunk.map(({ seeds: [seed], runDir }) => [seed, linkOf(runDir)]));
 }
 

@@ -193,7 +193,7 @@ async function repeat(saved: SavedRun, { history, progress, files, stopping }: R
   };
   const { options, kind } = await loadDefinitions(saved.options);
   const input = assemble(options, observer, drain, kind);
-  const result = await runPhasesOnNode(input, { stopReason: stopReasonOf(saved.summary) });
+  const result = await runPhasesOnNode(input, { stopReason: stopReasonOf(saved) });
   await history.close();
   progress.done();
   const { hash, events } = atReport ?? result;

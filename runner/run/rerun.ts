@@ -5,6 +5,7 @@ import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
+import type { RunStatus } from '../store/run-status.ts';
 import { drain } from './drain.ts';
 import {
   failureName,
@@ -44,7 +45,7 @@ export async function rerun(
   const { options, kind } = await loadDefinitions(saved.options);
   const observer = { ...UNWATCHED, step: progress.update.bind(progress), stopping };
   const input = assemble(options, observer, drain, kind);
-  const stopReason = stopReasonOf(saved.summary);
+  const stopReason = stopReasonOf(saved);
   const { checks, hash, events } = await runPhasesOnNode(input, { stopReason });
   progress.done();
   const times = failuresIn(checks, 0).flatMap(({ atUs }) => atUs ?? []);
@@ -57,8 +58,16 @@ export async function rerun(
 }
 
 /** A run that is unknown because it was cut short covers no more when it is repeated. */
-export function stopReasonOf({ verdict, endedEarly }: RunSummary): EarlyEndReason | undefined {
-  return verdict === 'unknown' ? (endedEarly?.reason ?? 'interrupt') : undefined;
+export function stopReasonOf({
+  summary,
+  state,
+}: Partial<Pick<RunStatus, 'state'>> & { readonly summary: RunSummary }):
+  | EarlyEndReason
+  | undefined {
+  const { verdict, endedEarly } = summary;
+  if (endedEarly === undefined && state === 'killed') return 'kill';
+  const isUnplanned = verdict === 'unknown' || endedEarly?.reason === 'kill';
+  return isUnplanned ? (endedEarly?.reason ?? 'interrupt') : undefined;
 }
 
 /** Compares the checks of a new run with the result of a saved one. */

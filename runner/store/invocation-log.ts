@@ -99,3 +99,15 @@ export async function latestInvocations(
   }
   return undefined;
 }
+
+/** The length that the history had when the log was last written; 0 without a log. */
+export async function loggedLength(folder: string): Promise<number> {
+  const path = join(folder, FILE);
+  let length = 0;
+  if (!existsSync(path)) return length;
+  for await (const lines of linesIn(createReadStream(path))) {
+    const last = lines.findLast((line) => /^\{"until":\d+\}$/.test(line));
+    if (last !== undefined) length = (JSON.parse(last) as { readonly until: number }).until;
+  }
+  return length;
+}

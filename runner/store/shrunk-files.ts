@@ -6,8 +6,8 @@ import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { portable, portablePath } from '../settings/project-path.ts';
 import { writeConfig, writePlan } from '../settings/write-yaml.ts';
-import { FileFormat } from './file-format.ts';
 import { replaceFile } from './claim/own-files.ts';
+import { FileFormat } from './file-format.ts';
 import { makeFolder } from './make-folder.ts';
 import { StoreError } from './store-error.ts';
 

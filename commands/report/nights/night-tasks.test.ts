@@ -216,8 +216,12 @@ describe('report --prune', () => {
 
 test("report --max-size deletes the servers' data first, and the worst failure last", async () => {
   const soak = soakOn(1, SAMPLE_RESULTS);
-  const worst = saveRun(soak, '10', { history: 5, 'server-data/db': 8 });
-  const runs = [worst, saveRun(soak, '9', { history: 4 }), saveRun(soak, '11', { history: 4 })];
+  const worst = saveRun(soak, '10', { 'history-000.ndjson': 5, 'server-data/db': 8 });
+  const runs = [
+    worst,
+    saveRun(soak, '9', { 'history-000.ndjson': 4 }),
+    saveRun(soak, '11', { 'history-000.ndjson': 4 }),
+  ];
   const left = async (size: string): Promise<boolean[]> => {
     expect(await wavetankIn(project, 'report', `--max-size=${size}`)).toMatchObject({
       exitCode: 0,

@@ -1,14 +1,3 @@
-/**
- * The memory search of this build and of another, in turn, on the `tidb-server` of the PATH.
- *
- *     BASELINE=../0.8.0/dist/bundle/cli.js npm run bench -- long-search
- *
- * `SEARCH_TIME` (10m) is the length of each search, and `SEARCH_SEEDS` (1,2) has a seed for each
- * pair of them. Each figure is the mean over the seeds.
- */
-
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { builtFile } from '../../../package-root.ts';

@@ -4,9 +4,9 @@ import { gunzipSync } from 'node:zlib';
 import { PROGRAM_NAME, quoted } from '../../../base/format-command.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../../reports/html/template.ts';
+import { isForeign, replaceFile } from '../../store/claim/own-files.ts';
 import type { RunRecord } from '../../store/read/record.ts';
 import { FILES, RunFolder } from '../../store/run-folder.ts';
-import { isForeign, replaceFile } from '../../store/claim/own-files.ts';
 import { readShrinkReport, writeShrinkReport } from '../../store/shrunk-files.ts';
 
 /** Old path to new path. */
@@ -49,7 +49,7 @@ export function relocateRun(path: string, sources: Renames): void {
   rewrite(FILES.report, inJson);
   rewrite(FILES.junit, inMarkup);
   rewrite(FILES.html, (page) => page.replace(PAGE_DATA, inPageData).replace(PAGE_TEXT, inMarkup));
-  const shrunk = readShrinkReport(path);
+  const shrunk = ifPossible(() => readShrinkReport(path));
   if (shrunk !== undefined) {
     const moved = renamePaths(shrunk, renames);
     writeShrinkReport(moved);
@@ -78,7 +78,7 @@ function formerPaths(folder: RunFolder): string[] {
   const file = folder.file(FILES.run);
   const record = existsSync(file) ? parseJson(readFileSync(file, 'utf8')) : undefined;
   const runDir = (record as Partial<RunRecord> | undefined)?.summary?.runDir;
-  const shrunk = readShrinkReport(folder.path);
+  const shrunk = ifPossible(() => readShrinkReport(folder.path));
   const paths = [runDir, shrunk?.run, shrunk && dirname(dirname(shrunk.plan))];
   return paths.filter((path): path is string => path !== undefined && path !== '');
 }

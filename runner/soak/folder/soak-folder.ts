@@ -260,7 +260,7 @@ function substituteRecord(path: string): SoakRecord | undefined {
   return {
     schema: 'wavetank.soak-record/1',
     startedAt: summary?.startedAt ?? statSync(log).mtime.toISOString(),
-    versions: { wavetank: '', node: '' },
+    versions: { wavetank: '', node: '', trace: 0 },
     plan: { ...plan, case: summary?.case ?? plan.case },
     seeds: summary?.seeds.range ?? '',
   };

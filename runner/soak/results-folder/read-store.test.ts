@@ -100,7 +100,7 @@ test('a soak outside the store is listed once, with special characters in its li
   ]);
 });
 
-test('an unreadable run or soak is skipped without affecting the others', () => {
+test('a damaged run is listed as unknown, and a folder that shows no soak is skipped', () => {
   leaveRun(out, '7', '2026-11-21T09:00:00.000Z');
   leaveRun(out, '8', '2026-11-21T09:00:01.000Z').write('run.json', '{"schema": "wavet');
   const soak = SoakFolder.create(out, undefined, PLAN, '1');
@@ -108,7 +108,10 @@ test('an unreadable run or soak is skipped without affecting the others', () => 
   mkdirSync(join(out, 'ledger', 'empty'));
   writeFileSync(join(out, 'a file'), '');
   const { runs, soaks } = readStore(out);
-  expect(runs.map(({ seed }) => seed)).toEqual(['7']);
+  expect(runs).toMatchObject([
+    { seed: '8', verdict: 'unknown', cause: 'run.json is damaged: it is not valid JSON' },
+    { seed: '7' },
+  ]);
   expect(soaks).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { messageOf } from '../../../checker/errors/error-message.ts';
 import { linkTo } from '../../../reports/html/link.ts';
 import type { FailureGroup, ShownFailure } from '../../../reports/model/failure-group.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
@@ -16,7 +17,7 @@ import type { Violation } from '../../../rules/violation.ts';
 import { labelOf, labelOfRun } from '../../settings/case-name.ts';
 import { signaturesOf } from '../../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../../store/run-folder.ts';
-import { readRunStatus } from '../../store/run-status.ts';
+import { latestReport, type RunStatus, readRunStatus } from '../../store/run-status.ts';
 import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import { readSoak } from '../state/read-soak.ts';
 import { linksOfFailures, withReplay } from '../summary/failure-links.ts';
@@ -32,8 +33,8 @@ const CAUSE_CHARS = 240;
 const UNFINISHED = 'not finished';
 
 /**
- * Reads the runs and soaks of a store, including the runs saved by its soaks. Unreadable ones are
- * skipped.
+ * Reads the runs and soaks of a store, including the runs saved by its soaks. Damaged ones are
+ * at best unknown.
  *
  * @param elsewhere additional soak folders, which may be outside the store
  */
@@ -65,10 +66,14 @@ function newestFirst(a: Indexed, b: Indexed): number {
   return a.startedAt < b.startedAt ? 1 : -1;
 }
 
-/** The index row of a run; empty if its record cannot be read. */
+/** The index row of a run; empty if the folder is no run. */
 export function indexRun(out: string, path: string, soak: string): IndexedRun[] {
-  const status = ifPossible(() => readRunStatus(new RunFolder(path)));
-  if (status === undefined) return [];
+  let status: RunStatus;
+  try {
+    status = readRunStatus(new RunFolder(path));
+  } catch (error) {
+    return indexDamagedRun(out, path, soak, messageOf(error));
+  }
   const { options, startedAt, summary, versions, state, verdict, cause } = status;
   // With an explicit plan or a short run, the nemeses that ran differ from those requested.
   const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
@@ -92,6 +97,35 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
     ...(summary?.violations && { violations: summary.violations.map(withShortCause) }),
     ...(defects === undefined ? {} : { defects }),
     report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
+    folder: linkTo(path, out),
+  };
+  return [row];
+}
+
+/** The name of its folder says what the run was, and its report may still say that it failed. */
+function indexDamagedRun(out: string, path: string, soak: string, problem: string): IndexedRun[] {
+  const name = basename(path);
+  const [, time, seed] = /^(\d{8}T\d{6}Z)-(\d+)/.exec(name) ?? [];
+  // A running soak may just have deleted the run.
+  if (time === undefined || seed === undefined || !existsSync(join(path, FILES.run))) return [];
+  const summary = latestReport(new RunFolder(path))?.summary;
+  const failure = summary?.verdict === 'invalid' ? summary : undefined;
+  const page = join(path, FILES.html);
+  const row: IndexedRun = {
+    name,
+    startedAt: time.replace(/(....)(..)(..)T(..)(..)(..)Z/, '$1-$2-$3T$4:$5:$6.000Z'),
+    soak,
+    case: basename(dirname(path)),
+    seed,
+    verdict: failure?.verdict ?? 'unknown',
+    cause: failure ? `(damaged) ${failure.cause}` : problem.replace(join(path, sep), ''),
+    simulatedSeconds: 0,
+    wallSeconds: 0,
+    configuration: '',
+    commit: '',
+    signature: signaturesOf(failure?.violations).signature,
+    ...(failure?.violations && { violations: failure.violations.map(withShortCause) }),
+    report: existsSync(page) ? linkTo(page, out) : '',
     folder: linkTo(path, out),
   };
   return [row];

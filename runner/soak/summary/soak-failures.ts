@@ -1,9 +1,11 @@
 /** The failures of a soak: its violations, grouped, ranked, and each with the seed to look at. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { sum } from 'simple-statistics';
 import { quoted } from '../../../base/format-command.ts';
 import { groupBy } from '../../../base/group-by.ts';
+import { ifPossible } from '../../../base/if-possible.ts';
 import { causeKeyOf } from '../../../reports/failures/cause-key.ts';
 import { groupFailures } from '../../../reports/failures/group.ts';
 import type { KnownFailures } from '../../../reports/failures/novelty.ts';
@@ -199,7 +201,7 @@ function withPlanIn(runDir: string, command: string): string {
 }
 
 function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
-  const shrunk = readShrinkReport(runDir);
+  const shrunk = ifPossible(() => readShrinkReport(runDir));
   if (shrunk === undefined) return {};
   const { after, contributions, noReturn } = shrunk;
   const { command } = shrunkPaths(runDir, shrunk.replayed);
