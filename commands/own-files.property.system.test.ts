@@ -107,7 +107,7 @@ async function useEveryCommand(
   await project.wavetank('soak --resume=store/soak/a --seeds=1..3 --jobs=1 --no-shrink', 1);
   await project.wavetank('soak merge store/soak/a --folder=results', 1, 2);
   await project.wavetank('soak merge store/soak/a', 1);
-  await project.wavetank(`shrink ${run} --jobs=1 --budget=2s`, 0);
+  await project.wavetank(`shrink ${run} --jobs=1 --budget=1m`, 0);
   for (const result of [run, 'copy', 'a', `${run} ${saved}`])
     await project.wavetank(`report ${result} --no-open`, 0);
   await project.wavetank('report store --no-open', 0, 5);

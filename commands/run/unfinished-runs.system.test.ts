@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { runsIn } from '../../runner/store/run-folder.ts';
+import { RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { counterCase, newProject } from '../../testing/commands/own-case.ts';
@@ -41,6 +41,9 @@ async function expectEverywhere(project: string, verdict: VerdictKind): Promise<
   const replayed = await wavetankIn(project, 'replay', '--json');
   expect(JSON.parse(replayed.stdout)).toMatchObject({ same: true, verdict });
   await expectSaved(project, verdict);
+  const saved = new RunFolder(join(pageIn(project), '..')).readRecord().summary;
+  // Nobody has given `--stop-at`.
+  expect(saved?.endedEarly?.reason).not.toBe('stop-at');
 }
 
 test.each([PANICKING, LOSING])(

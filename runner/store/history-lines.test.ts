@@ -1,12 +1,12 @@
 import { appendFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
+import { ownFolder } from '../../testing/commands/temporary-folder.ts';
 import { HistoryFiles } from './history-files.ts';
 import { historyLines } from './history-lines.ts';
 
 test('lines are found across chunks and compressed segments, but not if they are torn', async () => {
-  const folder = temporaryFolder();
+  const folder = ownFolder();
   const history = new HistoryFiles(folder, 300_000);
   const all = Array.from({ length: 100 }, (_, index) => index);
   for (const index of all) {

@@ -72,7 +72,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
   try {
     status = readRunStatus(new RunFolder(path));
   } catch (error) {
-    return indexDamagedRun(out, path, soak, messageOf(error));
+    return indexDamagedRun(out, path, soak, error instanceof Error ? error.message : String(error));
   }
   const { options, startedAt, summary, versions, state, verdict, cause } = status;
   // With an explicit plan or a short run, the nemeses that ran differ from those requested.
