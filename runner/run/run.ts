@@ -181,6 +181,8 @@ async function saveLate(
 ): Promise<void> {
   const record: RunRecord = { ...newRecord(started.record.options), partialHistory: true };
   const folder = RunFolder.create(request.out, record.options, record.startedAt);
+  // The record makes the folder Wavetank's own, so that its logs can be rotated.
+  folder.writeRecord(record);
   const observer = new RunObserver(folder, request);
   for (const line of lines) observer.log(line);
   await observer.close();

@@ -84,6 +84,15 @@ export interface CutRun {
 
 export async function recordRun(out: string, options: RunOptions): Promise<CutRun> {
   const folder = RunFolder.create(out, options, STARTED_AT);
+  const record = {
+    schema: 'wavetank.record/1',
+    historyFormat: HISTORY.current,
+    startedAt: STARTED_AT,
+    versions: versions(),
+    platform: '',
+    options,
+  } as const;
+  folder.writeRecord(record);
   const files = new HistoryFiles(folder.path);
   await runWithLateCommits(options, {
     operation: (op) => files.append(op),
@@ -106,12 +115,7 @@ export async function recordRun(out: string, options: RunOptions): Promise<CutRu
       writeFileSync(log, invocations);
       if (isOlder) rmSync(log);
       rmSync(folder.file('report.json'), { force: true });
-      const record = { startedAt: STARTED_AT, versions: versions(), platform: '', options };
-      folder.writeRecord({
-        schema: 'wavetank.record/1',
-        historyFormat: HISTORY.current,
-        ...record,
-      });
+      folder.writeRecord(record);
       return text;
     },
   };

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
-import { messageOf } from '../../../checker/errors/error-message.ts';
 import { linkTo } from '../../../reports/html/link.ts';
 import type { FailureGroup, ShownFailure } from '../../../reports/model/failure-group.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
