@@ -76,7 +76,8 @@ export default defineConfig(({ mode }) => ({
   test: {
     projects: PROJECTS.map((test) => ({
       extends: true,
-      test: { ...test, env: MODES[mode] ?? {} },
+      // A test of a sentence must not depend on where its line breaks.
+      test: { ...test, env: { COLUMNS: '2000', ...MODES[mode] } },
     })),
     exclude: NO_TESTS,
     sequence: { sequencer: LongFilesFirst },

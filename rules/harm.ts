@@ -28,13 +28,14 @@ const NOUNS: Readonly<Record<Harm, string>> = {
 };
 
 /**
- * `a leak`, `a leak that is accepted`, or `data was lost as expected`.
+ * `a leak`, `a leak (accepted)`, or `data was lost as expected`.
  *
  * @param label the label for which a comparison with a base has let it pass
  */
 export function describeHarm(harm: Harm, isExpected = false, label?: string): string {
   if (!isExpected) return NOUNS[harm];
-  if (label !== undefined) return `${NOUNS[harm]} that is ${label}`;
-  if (!harmsData(harm)) return `${NOUNS[harm]} that is accepted`;
+  if (label === 'inherited') return `${NOUNS[harm]} in both builds`;
+  if (label !== undefined) return `${NOUNS[harm]} (${label})`;
+  if (!harmsData(harm)) return `${NOUNS[harm]} (accepted)`;
   return `data was ${harm === 'lost data' ? 'lost' : 'corrupted'} as expected`;
 }

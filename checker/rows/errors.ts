@@ -21,8 +21,11 @@ export const ERRORS: RunCheck<ErrorCounters> = {
   }),
   describe({ excused, unexplained }) {
     const total = totalOf(unexplained);
-    const codes = Object.entries(unexplained).map(([code, n]) => `${code}×${count(n)}`);
-    const lines = total === 0 ? [] : [`${count(total)} without a known cause: ${codes.join(', ')}`];
+    const codes = Object.entries(unexplained).map(([code, n]) =>
+      n === total ? `error ${code}` : `error ${code} (${count(n)})`,
+    );
+    const lines =
+      total === 0 ? [] : [`${count(total)} that no fault explains: ${codes.join(', ')}`];
     const details = excused === 0 ? [] : [`${counted(excused, 'error')} caused by faults`];
     return { row: { lines, details } };
   },

@@ -41,7 +41,9 @@ export const MONEY: RunCheck<MoneyCounters> = {
         ? [`${counted(unknownCommits, 'commit')} had an unknown outcome`]
         : []),
     ];
-    return { row: { ...verdictRow(decided, `conserved in ${figures}`, figures), details } };
+    return {
+      row: { ...verdictRow(decided, `conserved in ${figures}`, `${figures} in all`), details },
+    };
   },
   // These counts follow from the throughput.
   figures: () => [],

@@ -142,12 +142,12 @@ export function verdictRow(
   figures: string,
 ): Pick<ResultRow, 'verdict' | 'lines'> {
   if (violation?.harm !== undefined) {
-    const { harm, isExpected, label, seed, rule } = violation;
+    const { harm, isExpected, label, seed } = violation;
     const where = seed === undefined ? '' : ` in seed ${seed}`;
-    const lines = [`${describeHarm(harm, isExpected, label)}${where} (${rule}); ${figures}`];
+    const lines = [`${describeHarm(harm, isExpected, label)}${where}; ${figures}`];
     return isExpected ? { lines } : { verdict: 'invalid', lines };
   }
   if (undecided === 0) return { verdict: 'valid', lines: [success] };
   const where = runs === 1 ? '' : ` in ${count(undecided)} of ${count(runs)} seeds`;
-  return { verdict: 'unknown', lines: [`not decided${where}; ${figures}`] };
+  return { verdict: 'unknown', lines: [`not fully checked${where}; ${figures}`] };
 }

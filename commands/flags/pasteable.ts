@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { PROGRAM_NAME, quoted } from '../../base/format-command.ts';
 import { fitLines } from '../../reports/terminal/fit-lines.ts';
-import type { ProgressStream } from '../../runner/run/progress.ts';
+import type { ProgressStream } from '../../runner/run/progress-line.ts';
 
 /**
  * Makes the commands in a text work in this shell. They start with `npx wavetank`, as in saved

@@ -68,5 +68,5 @@ export function adviceOn(assignment: VariableAssignment): string {
   const state = SWITCH.parse(value);
   if (state && TIDB_SWITCHES.some((known) => known === variable))
     return `${variable} needs real servers: use ${formatFlags({ target: 'local', 'tidb-switches': `${variable}=${state}` })}`;
-  return `no flag gives ${variable} this value here: set it ${ownFile}`;
+  return `${variable} cannot be set to this value with a flag: set it ${ownFile}`;
 }

@@ -137,7 +137,7 @@ describe('a command line of tipocket', () => {
       '',
       /--tidb-switches=tidb_enable_metadata_lock=off$/,
     ],
-    ['set global tidb_enable_1pc=maybe', '', /no flag gives tidb_enable_1pc this value/],
+    ['set global tidb_enable_1pc=maybe', '', /tidb_enable_1pc cannot be set to this value/],
   ])('may prepare the cluster with %s', (sql, flags, note) => {
     const { args, ignored, notes } = readArguments(['run', 'bank', `-prepare-sql=${sql}`]);
     expect([args.slice(2).join(' '), ignored]).toEqual([flags, []]);

@@ -1,6 +1,6 @@
 import { span } from '../../base/virtual-time.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
-import { ERASE_LINE, type ProgressStream, replaceable } from '../../runner/run/progress.ts';
+import { ERASE_LINE, type ProgressStream, progressLine } from '../../runner/run/progress-line.ts';
 import { Interrupt } from './interrupt.ts';
 
 /** Interval between progress updates, on a terminal and elsewhere; wall ms. */
@@ -55,9 +55,7 @@ export class LongWork {
   private show(): void {
     const { parts, done } = this.state();
     const leftUs = (1 - done) * ((performance.now() - this.startedMs) / done) * 1000;
-    const all = [...parts, done > 0 ? `about ${span(leftUs)} left` : 'time left unknown'];
-    this.stream.write(
-      this.stream.isTTY === true ? replaceable(all, this.stream) : `${all.join(' · ')}\n`,
-    );
+    const left = done > 0 ? `about ${span(leftUs)} left` : 'time left unknown';
+    this.stream.write(progressLine([left, ...parts], this.stream));
   }
 }

@@ -1,5 +1,6 @@
 import { fitLines } from '../../reports/terminal/fit-lines.ts';
 import type { TextOptions } from '../../reports/terminal/terminal.ts';
+import { RESULT_COLUMNS } from '../../reports/text/row-lines.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { pasteable } from '../flags/pasteable.ts';
 
@@ -23,9 +24,10 @@ export function print(text: string, stream: NodeJS.WriteStream = process.stdout)
   stream.write(fitLines(text, stream));
 }
 
-/** The colours and the width of standard output. */
+/** The colours and the width of standard output. A pipe, such as the log of CI, has a width too. */
 export function terminal(): TextOptions {
-  const { columns } = process.stdout;
+  const { COLUMNS } = process.env;
+  const given = [process.stdout.columns, Number(COLUMNS)].find((one) => one > 0);
   const colour = process.stdout.isTTY === true && !('NO_COLOR' in process.env);
-  return { colour, ...(columns > 0 && { columns }) };
+  return { colour, columns: given ?? RESULT_COLUMNS };
 }

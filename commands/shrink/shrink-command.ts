@@ -7,6 +7,8 @@ import { loadExtension } from '../../extensions.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/terminal/framed.ts';
 import { fitted, type TextOptions } from '../../reports/terminal/terminal.ts';
+import { commandLines, sections } from '../../reports/text/layout.ts';
+import { rowLines } from '../../reports/text/row-lines.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
 import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
@@ -87,29 +89,42 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
     stopped: 'interrupted',
   };
   const tried = `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`;
+  const name = failureName(report);
   if (report.report === undefined && formatRunSize(before) === formatRunSize(after))
-    return `${[`no smaller run violates ${failureName(report)}: ${tried}`, ...howToContinue(report)].join('\n')}\n`;
-  return `${[
-    `${failureName(report)} still fails`,
-    `before: ${formatRunSize(before)}`,
-    `now:    ${formatRunSize(after)}`,
-    ...explainShrunk(report).map((sentence) => fitted(look, sentence)),
-    ...(rows.length === 0 ? [] : [framed(['remaining', 'without it', 'threshold'], rows, look)]),
-    tried,
-    ...(timedOut === undefined ? [] : [`${counted(timedOut, 'trial')} timed out`]),
-    ...(report.report === undefined ? [] : [`report: ${join(report.run, report.report)}`]),
-    `run it: ${command}`,
-    ...howToContinue(report),
-  ].join('\n')}\n`;
+    return sections(
+      [fitted(look, `no smaller run violates ${name}: ${tried}`)],
+      howToContinue(report, look),
+    );
+  const sizes = [
+    { name: 'before', lines: [formatRunSize(before)] },
+    { name: 'now', lines: [formatRunSize(after)] },
+    {
+      name: 'search',
+      lines: [tried, ...(timedOut ? [`${counted(timedOut, 'trial')} timed out`] : [])],
+    },
+  ];
+  return sections(
+    [`${name} still fails`, ...explainShrunk(report)].map((line) => fitted(look, line)),
+    rowLines(sizes, look),
+    [rows.length > 0 && framed(['remaining', 'without it', 'threshold'], rows, look)],
+    [
+      report.report !== undefined && `report: ${join(report.run, report.report)}`,
+      commandLines('run it', command, look),
+      ...howToContinue(report, look),
+    ],
+  );
 }
 
 /** The shrunk run is a saved run too. Without one, only more time helps. */
-function howToContinue({ ending, run, report, wallSeconds }: ShrinkReport): string[] {
+function howToContinue(
+  { ending, run, report, wallSeconds }: ShrinkReport,
+  look: TextOptions,
+): string[] {
   if (ending === 'complete') return [];
   const longer = { budget: `${Math.ceil((LONGER_BUDGET * wallSeconds) / 60)}m` };
   const command =
     report === undefined
       ? formatCommand('shrink', [run], longer)
       : formatCommand('shrink', [dirname(join(run, report))]);
-  return [`to continue: ${command}`];
+  return [commandLines('to continue', command, look)];
 }

@@ -59,7 +59,7 @@ export class ShrinkProgress implements TrialWatcher {
     const parts = [
       counted(this.finished, 'trial'),
       slow && `trying ${describe(slow[0])}: ${Math.floor(slow[1].part * 100)} %`,
-      this.smallest === '' ? 'no smaller run yet' : `smallest so far: ${this.smallest}`,
+      this.smallest === '' ? 'no smaller run yet' : `smallest: ${this.smallest}`,
     ];
     const done = Math.min(1, (nowMs - this.startedMs) / this.budgetMs);
     return { parts: parts.filter((part) => part !== undefined), done };

@@ -9,17 +9,19 @@ import {
 } from '../../reports/ci/github.ts';
 import { describeExtent, leadingHarms } from '../../reports/failures/describe.ts';
 import { describeNovelty } from '../../reports/failures/novelty.ts';
+import { plainSentence, tellGroup } from '../../reports/failures/tell.ts';
 import type { FailureGroup, HarmSummary } from '../../reports/model/failure-group.ts';
-import { joined, shortened } from '../../reports/terminal/terminal.ts';
+import { abridged } from '../../reports/terminal/abridge.ts';
+import { joined } from '../../reports/terminal/terminal.ts';
+import { FAILURES_NAMED } from '../../reports/text/layout.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { describeLabel } from '../../reports/wording/base-answer.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
 import { FAILURES_SHOWN } from './soak-text.ts';
 
-/** Failures that are named before the folded details. */
-const FAILURES_NAMED = 4;
 /** The end of a sentence often has the fact that decides, so the worst failure gets more room. */
 const WORST_CHARS = 400;
+const OTHER_CHARS = 160;
 
 interface Failures {
   /** The worst first. */
@@ -32,11 +34,13 @@ interface Failures {
 export function failureOverview(result: Failures): string[] {
   const [worst, ...others] = failing(result);
   const accepted = leadingHarms(result.harms).filter(({ isExpected }) => isExpected);
-  const lead = accepted.map(({ cause }) => `**${markdown(shortened(cause, WORST_CHARS))}**`);
+  const lead = accepted.map(
+    ({ cause }) => `**${markdown(abridged(plainSentence(cause), WORST_CHARS))}**`,
+  );
   if (worst === undefined) return lead;
   const lines = others.slice(0, FAILURES_NAMED - 1).map((one) => `- ${lineOf(one, result)}`);
   const hidden = others.length - lines.length;
-  if (hidden > 0) lines.push(`- and ${counted(hidden, 'more cause')}`);
+  if (hidden > 0) lines.push(`- and ${counted(hidden, 'more failure')}`);
   return [
     ...lead,
     ...worstBlocks(worst, result),
@@ -51,7 +55,7 @@ export function failureDetails(result: Failures): string[] {
     const { check, seeds, report, harms } = failure;
     const said = new Set([sentenceOf(failure), failure.cause, '']);
     const lesser = harms.slice(1).map(({ cause, ...harm }) => {
-      const sentence = said.has(cause) ? '' : markdown(shortened(cause));
+      const sentence = said.has(cause) ? '' : markdown(abridged(plainSentence(cause), OTHER_CHARS));
       said.add(cause);
       return `- ${joined([`Also ${describeExtent({ ...harm, cause })}`, sentence], ': ')}`;
     });
@@ -66,7 +70,7 @@ export function failureDetails(result: Failures): string[] {
   });
   const hidden = failures.length - blocks.length;
   return hidden > 0
-    ? [...blocks, `The reports have the last ${counted(hidden, 'cause')}.`]
+    ? [...blocks, `The reports have the last ${counted(hidden, 'failure')}.`]
     : blocks;
 }
 
@@ -82,19 +86,20 @@ function worstBlocks(failure: FailureGroup, { earlierSoaks }: Failures): string[
   const novelty = describeNovelty(failure.knownSince, earlierSoaks);
   const label = failure.violations.find((violation) => violation.label)?.label;
   const extent = `in ${counted(failure.count, 'seed')}`;
+  const { symptom, damage } = tellGroup(failure);
   return [
-    `**${markdown(shortened(sentenceOf(failure), WORST_CHARS))}**`,
+    `**${markdown(abridged(symptom, WORST_CHARS))}**`,
     ...causeBlocks(failure),
     markdown(
-      `${asSentence(joined([novelty, `found ${extent}`, label && describeLabel(label)], '; '))}.`,
+      `${asSentence(joined([novelty, `found ${extent}`, damage, label && describeLabel(label)], '; '))}.`,
     ),
     ...commandBlocks(failure),
   ];
 }
 
 function causeBlocks(failure: FailureGroup): string[] {
-  if (failure.cause === sentenceOf(failure)) return [];
-  return [`Cause: ${markdown(shortened(failure.cause, WORST_CHARS))}`];
+  const { cause } = tellGroup(failure);
+  return cause === '' ? [] : [`Cause: ${markdown(abridged(cause, WORST_CHARS))}`];
 }
 
 function commandBlocks({ command, smallest }: FailureGroup): string[] {
@@ -107,5 +112,5 @@ function lineOf(failure: FailureGroup, { earlierSoaks }: Failures): string {
   const { harms, outcome, seeds, knownSince } = failure;
   const what = harms[0] ? describeExtent(harms[0]) : `${outcome} in seed ${seeds[0]}`;
   const head = joined([`**${what}**`, describeNovelty(knownSince, earlierSoaks)], ', ');
-  return `${head}: ${markdown(shortened(sentenceOf(failure)))}`;
+  return `${head}: ${markdown(abridged(tellGroup(failure).symptom, OTHER_CHARS))}`;
 }

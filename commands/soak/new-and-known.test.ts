@@ -79,8 +79,8 @@ test('the terminal and the job summary lead with the worst harm, and with the co
   const report = saveNight(out, 21, SAMPLE_RESULTS);
   const text = renderSoakText(report, { colour: false });
   const title = '✗ invalid: lost data in seed 10; causes: 2 new, 1 known';
-  expect(text.split('\n', 2)).toEqual([title, 'acc17 lost a posting']);
-  expect(text).toContain('run seed 10 again');
+  expect(text.split('\n', 1)).toEqual([title]);
+  expect(text).toMatch(/^1\) lost data, new +seed 10\n +acc17 lost a posting\.\n +repeat .*=10$/m);
   expect(githubNoteOfSoak(report).summary).toContain(`### ${title}; soak of ledger`);
 });
 

@@ -1,25 +1,13 @@
-/** The commands with which the result of a soak ends. */
+/** The commands that the result of a soak offers. */
 import { dirname, join, resolve } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
+import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { findRun } from '../../runner/soak/results-folder/find-run.ts';
 import { canReplay } from '../../runner/soak/summary/failure-links.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
-
-/**
- * Repeats the seed with the worst harm, and resumes an incomplete soak.
- *
- * @param defaultOut absent for a text that is read later, when another run may have that seed
- */
-export function nextCommands(report: SoakReport, defaultOut?: string): string[] {
-  const [worst] = report.failures;
-  const resume = resumeCommand(report);
-  const next = resume === '' ? [] : [`resume: ${resume}`];
-  if (worst === undefined || report.verdict === 'valid') return next;
-  return [repeatLine(report, worst, defaultOut), ...next];
-}
 
 /** Empty in CI, whose runner is gone by the time its output is read. */
 export function resumeCommand({ resume }: SoakReport): string {
@@ -27,15 +15,24 @@ export function resumeCommand({ resume }: SoakReport): string {
   return CI && CI !== 'false' ? '' : resume;
 }
 
-function repeatLine(report: SoakReport, group: FailureGroup, defaultOut?: string): string {
+/**
+ * The shortest command that repeats the seed with the worst harm, and what a reader must know of it.
+ *
+ * @param defaultOut absent for a text that is read later, when another run may have that seed
+ */
+export function repetitionOf(
+  report: SoakReport,
+  group: FailureGroup,
+  defaultOut?: string,
+): { readonly command: string; readonly remark: string } {
   const { smallest, command, seeds, earlierSeeds, harms } = group;
   const [first = ''] = seeds;
   const { seed = first, runDir = seed === first ? group.runDir : '' } = harms[0] ?? {};
-  if (smallest && seed === first) return `run seed ${seed}, shrunk: ${smallest.command}`;
+  if (smallest && seed === first)
+    return { command: smallest.command, remark: `shrunk to ${formatRunSize(smallest.after)}` };
   const replay = runDir && replayOf(report, seed, join(report.folder, runDir), defaultOut);
-  if (replay) return `run seed ${seed} again: ${replay}`;
-  const history = earlierSeeds ? ` (${describeEarlierSeeds(earlierSeeds)})` : '';
-  return `run seed ${first} again${history}: ${command}`;
+  if (replay) return { command: replay, remark: '' };
+  return { command, remark: earlierSeeds ? describeEarlierSeeds(earlierSeeds) : '' };
 }
 
 function replayOf(

@@ -109,7 +109,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toMatch(/healing and checking the running seeds/);
     expect(stdout).toMatch(
-      /^\? unknown: [^\n]*\n1 valid, .*; the soak was interrupted\n.*\n1 seed \(1 ended/s,
+      /^\? unknown: [^\n]*\n1 valid, .*; the soak was interrupted\n.*\ntime +1 seed \(1 ended/s,
     );
     expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
     expect(exitCode).toBe(3);

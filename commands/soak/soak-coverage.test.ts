@@ -44,7 +44,7 @@ test('the rows count a failed seed too, while `coverage.totals` has only the val
   const report = sampleSoakReport([FIRST, SECOND, failed]);
   expect(report.coverage).toMatchObject({ totals: { transfers: 1200 }, notExercised: [] });
   expect(textOf(FIRST, SECOND, failed)).toContain(
-    'money        ? not decided in 1 of 3 seeds; 1,800 transfers',
+    'money        ? not fully checked in 1 of 3 seeds; 1,800 transfers in all',
   );
 });
 
@@ -67,9 +67,7 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
     sampleResult('3', ledger(5)),
     sampleResult('4', { ...ledger(5), outcome: 'invalid', check: 'quota.no-panic' }),
   ];
-  expect(textOf(...results)).toContain(
-    'memory       ✗ a crash or panic in seed 4 (quota.no-panic)',
-  );
+  expect(textOf(...results)).toContain('memory       ✗ a crash or panic in seed 4;');
   for (const text of [textOf(...results), githubNoteOfSoak(sampleSoakReport(results)).summary]) {
     expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
   }
@@ -81,7 +79,7 @@ test('money is not conserved if a seed lost some after another violation', () =>
     check: 'history.timestamps',
     unexpected: ['ledger.acked-present'],
   });
-  expect(textOf(FIRST, failed)).toMatch(/money +✗ lost data in seed 3 .*memory +✓ no session/s);
+  expect(textOf(FIRST, failed)).toMatch(/money +✗ lost data in seed 3;.*memory +✓ no session/s);
 });
 
 test('a check that has thrown in a seed has a row, whatever else that seed has violated', () => {

@@ -6,7 +6,7 @@ test('a soak annotates its job once per distinct failure, with an error only if 
   const { annotations } = githubNoteOfSoak(sampleSoakReport());
   expect(annotations.match(/^::\w+ title=[^:]*/gm)).toEqual([
     '::error title=lost data in seed 10 (ledger.acked-present)',
-    '::error title=a wrong answer in seed 9 and 1 other (ledger.total-zero)',
+    '::error title=a wrong answer in seeds 9%2C 11 (ledger.total-zero)',
     '::warning title=worker%2C seed 12',
   ]);
 });
@@ -18,7 +18,7 @@ test('the job summary says what was tested, what failed and where the report is'
   expect(summary).toContain('8 valid, 3 invalid, 0 unknown, 1 harness error');
   expect(summary).toContain('16 min 30 s tested in 12 min 34 s');
   const [screen] = summary.split('<details>');
-  expect(screen).toContain('- **a wrong answer in seed 9 and 1 other**: summed to -298');
+  expect(screen).toContain('- **a wrong answer in seeds 9, 11**: summed to -298');
   expect(screen).toContain('npx wavetank run ledger --seed=10');
   expect(summary).toContain('Report: runs/9/report.html');
   for (const cause of ['acc17 lost a posting', 'summed to -298'])

@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { renderSoakText } from './soak-text.ts';
 
-const PLAIN = { colour: false };
+const PLAIN = { colour: false, columns: 80 };
 const VERBOSE = { colour: false, verbose: true };
 
 // In CI a soak prints no command to resume it.
@@ -12,27 +14,29 @@ beforeEach(() => {
 });
 
 describe('the summary of a soak', () => {
-  it('is the worst harm, each failure with its harms, the report and the next command', () => {
+  it('is the worst harm, each failure once, the rows and the report', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
       "✗ invalid: lost data in seed 10
-      acc17 lost a posting
       soak of ledger on simulated TiDB
       8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
-      ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
-        lost data in seed 10: ledger.acked-present
-      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
-        a wrong answer in seed 9 and 1 other: ledger.total-zero
-      ? hung ×1  worker: no result within 900 s of wall time
-      12 seeds, 16 min 30 s tested in 12 min 34 s
+
+      1) lost data                                                             seed 10
+         acc17 lost a posting.
+         repeat   npx wavetank run ledger --seed=10
+
+      2) a wrong answer                                                    seeds 9, 11
+         Summed to -298, not 0, at 0:00:09.
+      3) hung                                                                  seed 12
+         No result within 900 s of wall time.
+
       report: store/index.html
-      run seed 10 again: npx wavetank run ledger --seed=10
       "
     `);
   });
 
   it('is wrapped between words', () => {
     const lines = renderSoakText(sampleSoakReport(), { ...PLAIN, columns: 55 }).split('\n');
-    expect(lines.filter(({ length }) => length > 55)).toEqual([]);
+    expect(lines.filter((line) => line.length > 55)).toEqual([]);
   });
 
   it('names a seeded defect that no seed has detected', () => {
@@ -48,18 +52,23 @@ describe('the summary of a soak', () => {
   it('with --verbose has the commands of each failure before the totals', () => {
     expect(renderSoakText(sampleSoakReport(), VERBOSE)).toMatchInlineSnapshot(`
       "✗ invalid: lost data in seed 10
-      acc17 lost a posting
       soak of ledger on simulated TiDB
       8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
 
-      ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
-        lost data in seed 10: ledger.acked-present
-        seed 10: npx wavetank run ledger --seed=10
-      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
-        a wrong answer in seed 9 and 1 other: ledger.total-zero
-        seed 9 (also 11): npx wavetank run ledger --seed=9
-      ? hung ×1  worker: no result within 900 s of wall time
-        seed 12: npx wavetank run ledger --seed=12
+      1) lost data                                                             seed 10
+         acc17 lost a posting.
+         lost data in seed 10: ledger.acked-present
+         seed 10: npx wavetank run ledger --seed=10
+
+      2) a wrong answer                                                    seeds 9, 11
+         Summed to -298, not 0, at 0:00:09.
+         a wrong answer in seeds 9, 11: ledger.total-zero
+         seed 9 (also 11): npx wavetank run ledger --seed=9
+
+      3) hung                                                                  seed 12
+         No result within 900 s of wall time.
+         found by worker
+         seed 12: npx wavetank run ledger --seed=12
 
       seeds          12 of 12 (1..12), ledger
       outcomes       8 valid, 1 hung, 3 invalid
@@ -70,7 +79,6 @@ describe('the summary of a soak', () => {
       bound          3 failures in 11: 27 % of the seeds fail
 
       report: store/index.html
-      run seed 10 again: npx wavetank run ledger --seed=10
       "
     `);
   });
@@ -93,8 +101,26 @@ describe('the summary of a soak', () => {
     const results = [sampleResult('1')];
     const report = sampleSoakReport(results, { ending: 'stopped', seeds: ['1', '2', '3'] });
     expect(renderSoakText(report, PLAIN)).toMatch(
-      /\? unknown: .*\n.*the soak was interrupted\n.*\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
+      /\? unknown: .*\n.*the soak was interrupted\n\n.*\n\n.*\nresume:\s+npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
     );
+  });
+
+  it('tells five failed seeds of one defect in 30 lines, and each transfer once', () => {
+    // The results of `soak --seeds 120301..120308 --bug client.unknownAsFail`.
+    const log = readFileSync(
+      new URL('testdata/misreported-commits.ndjson', import.meta.url),
+      'utf8',
+    );
+    const results = log
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as SeedResult);
+    const seeds = results.map((result) => sampleResult(result.seed, result));
+    const report = sampleSoakReport(seeds, { bugs: ['client.unknownAsFail'] });
+    const text = renderSoakText({ ...report, earlierSoaks: 2 }, PLAIN);
+    expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+    expect(text.match(/transfer #41/gi)).toHaveLength(1);
+    expect(text).not.toContain('…');
   });
 
   it('stays short, however much failed and however long a cause', () => {
@@ -103,8 +129,8 @@ describe('the summary of a soak', () => {
       return sampleResult(String(i + 1), { outcome: 'invalid', check: 'x', cause });
     });
     const lines = renderSoakText(sampleSoakReport(results), PLAIN).split('\n');
-    expect(lines.length).toBeLessThanOrEqual(24);
-    expect(lines.some((line) => /^and 96 more causes in /.test(line))).toBe(true);
+    expect(lines.length).toBeLessThanOrEqual(30);
+    expect(lines.some((line) => /^and 96 more failures in /.test(line))).toBe(true);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 });

@@ -35,18 +35,17 @@ beforeAll(async () => {
 test('the summary begins with the lost transfer and its seed, and fits one screen', () => {
   const lines = printed.trimEnd().split('\n');
   expect(lines[0]).toBe('✗ invalid: lost data in seed 7');
-  expect(lines[1]).toMatch(LOST);
-  expect(lines.length).toBeLessThanOrEqual(40);
-  // The command begins with the path of the program, unless that is installed.
-  expect(lines.slice(0, -1).filter(({ length }) => length > 80)).toEqual([]);
-  expect(lines.at(-1)).toMatch(/^run seed 7 again: .* replay (7|night\/runs\/7\/\S+)$/);
+  expect(lines.find((line) => line.startsWith('   '))).toMatch(LOST);
+  expect(lines.length).toBeLessThanOrEqual(30);
+  expect(printed).toMatch(/^ {3}repeat +.* replay (7|night\/runs\/7\/\S+)$/m);
 });
 
-test('it says that replicas differed, counts the failed seeds, and offers no lost data', () => {
-  expect(printed).toMatch(/corrupt data in seed \d and \d others: .*(tikv-\d|state\.regions)/);
-  expect(printed).toMatch(/^money +✗ lost data in seed 7 .*; [\d,]{5} transfers$/m);
-  expect(printed).toContain('  - "memory.baseline"');
-  expect(printed).not.toMatch(/^ {2}- "(ledger|truth|state\.regions)/m);
+test('its details say that replicas differed, count the seeds, and offer no lost data', () => {
+  const verbose = readFileSync(join(folder, 'night', 'summary.txt'), 'utf8');
+  expect(verbose).toMatch(/corrupt data in seeds? \d.*: .*state\.regions/);
+  expect(printed).toMatch(/^money +✗ lost data in seed 7; [\d,]{5} transfers in all$/m);
+  expect(verbose).toContain('  - "memory.baseline"');
+  expect(verbose).not.toMatch(/^ {2}- "(ledger|truth|state\.regions)/m);
 });
 
 test('the top of its page links to the seed that lost the transfer', async () => {

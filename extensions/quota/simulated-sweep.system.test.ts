@@ -155,7 +155,7 @@ test("setup runs only in Wavetank's own database, and only after confirmation", 
 test('without a target it is an estimate, and gives no advice on settings', async () => {
   const { exitCode, stdout } = await quota(SETUP + SORT, '--rounds=1');
   expect(exitCode).toBe(0);
-  expect(stdout).toMatch(/^This is an estimate.*spilled.*cancelled.*valid \(estimate\)/s);
+  expect(stdout).toMatch(/^✓ valid \(estimate\).*This is an estimate.*spilled.*cancelled/s);
   expect(stdout).not.toMatch(/tidb_|remed/);
   expect((await quota(SORT)).stderr).toContain('the simulation has no tables');
 });

@@ -119,6 +119,11 @@ export class Injector {
     return this.active.size;
   }
 
+  /** The faults that are running or ending, in the order in which they began. */
+  activeRecords(): FaultRecord[] {
+    return [...this.active].map((fault) => recordOf(fault));
+  }
+
   /** Ends every active fault, and cancels those that have not begun. */
   healAll(): void {
     const begun = this.faults.filter(({ stage }) => stage !== 'waiting');

@@ -2,6 +2,8 @@ import { counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import { repeatCommand } from '../bug-report/repro-commands.ts';
+import { describeAffected } from '../failures/describe.ts';
+import { harmsOfRun } from '../failures/of-run.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { FailureAdvice, Headline } from '../model/run-summary.ts';
 import { rowsOfRun } from '../summary/run-rows.ts';
@@ -47,9 +49,9 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
   }
   const { sentence, violated, rule } = headline;
   const broken = rule && `${violatedOrNot(verdict)}: ${violated}, ${rule}.`;
+  const [{ affected = undefined } = {}] = harmsOfRun(summary.violations ?? []);
   const details = [
-    broken,
-    describeAllHarms(summary),
+    affected ? `${describeAffected(affected)}.` : '',
     panicLine(report),
     ending,
     seededDefects(summary),
@@ -61,6 +63,7 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
     ...details.map(markdown),
     ...(findings.length === 0 ? ['To repeat it:', shellBlock(report.replayCommand)] : findings),
     folded('Details', [
+      ...[broken, describeAllHarms(summary)].map(markdown),
       rows,
       ...evidenceBlocks(headline),
       ...adviceBlocks(summary),

@@ -1,5 +1,5 @@
 /** Harms and failures in words, for every output. */
-import { count, counted } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import { describeHarm, harmsData } from '../../rules/harm.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
@@ -55,9 +55,4 @@ export function evidenceOfHarm(
   failure: Pick<FailureGroup, 'cause'>,
 ): string {
   return cause === failure.cause || cause === '' ? rules.join(', ') : cause;
-}
-
-/** `invalid ×5`. */
-export function describeTimes({ outcome, count: seeds }: FailureGroup): string {
-  return `${outcome} ×${count(seeds)}`;
 }

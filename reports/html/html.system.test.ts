@@ -219,6 +219,7 @@ describe('the report page', () => {
         'Summary',
         'Timeline',
         'Faults',
+        'Operations',
         'Checks',
         'Reproduce',
         'Details',

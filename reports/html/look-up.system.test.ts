@@ -1,5 +1,5 @@
 /** A reader's way through the pages of real results: from the index to a transfer, and back. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,10 +8,13 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
 import type { ReadValue, TransferValue } from '../../checker/ledger/ledger-ops.ts';
+import { describeHarm } from '../../rules/harm.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
+import type { HarmSummary } from '../model/failure-group.ts';
 import { renderHtml } from './html.ts';
 
 const withPage = shareBrowser();
@@ -72,7 +75,7 @@ test('a lost transfer is found by its number, its account and its start_ts', () 
     await search(`transfer #${index}`);
     await numbersIn(page).toEqual([`#${index}`]);
     await search(`acc${value.b}`);
-    await textOf(page, '.operation:not([open]) .what').toContain(`acc${value.b} to acc${value.a}`);
+    await textOf(page, '.operation .what').toContain(`acc${value.b} to acc${value.a}`);
     await numbersIn(page).toContain(`#${index}`);
     await search(`start_ts ${startTs}`);
     await numbersIn(page).toEqual([`#${index}`]);
@@ -108,8 +111,17 @@ test('a page that is cut short says so', () =>
   }));
 
 test('links lead from the index to a seed and back, and from the first run to the index', async () => {
-  await wavetankIn(cwd, 'soak', 'ledger', ...SHORT, DEFECT, '--seeds=7', '--no-shrink', '--jobs=1');
-  const [soak] = readdirSync(join(cwd, 'store', 'soak'));
+  const failing = ['bank', '--run-time=1s', '--nemesis=none', '--bug=txn.commitsAtStart'];
+  const { stdout } = await wavetankIn(
+    cwd,
+    'soak',
+    ...failing,
+    '--seeds=7',
+    '--no-shrink',
+    '--json',
+  );
+  const soak: SoakReport = JSON.parse(stdout);
+  const [{ harm, rule }] = soak.harms as [HarmSummary];
   await withPage(async (page) => {
     const follow = async (name: string | RegExp, title: RegExp): Promise<void> => {
       await page.getByRole('link', { name, exact: true }).first().click();
@@ -117,19 +129,19 @@ test('links lead from the index to a seed and back, and from the first run to th
     };
     await open(page, join(folder, 'report.html'));
     await follow('all results', /^Runs and soaks/);
-    await follow(/^soak of ledger.*invalid$/, /soak of ledger/);
+    await follow(/^soak of bank.*invalid$/, /soak of bank/);
     await openTab(page, 'Seeds');
     for (const [words, seeds] of [
-      ['lost data', '7'],
+      [describeHarm(harm), '7'],
       ['valid', ''],
-      ['ledger.acked-present', '7'],
+      [rule, '7'],
     ]) {
       await page.getByLabel('Filter seeds').fill(words as string);
       await textOf(page, '#finished td.num').toBe(seeds);
     }
     await follow('7', /seed 7/);
-    await follow('soak', /soak of ledger/);
-    expect(page.url()).toContain(soak);
+    await follow('soak', /soak of bank/);
+    expect(page.url()).toContain(soak.folder);
     await follow('all results', /^Runs and soaks/);
   });
 });

@@ -88,10 +88,10 @@ test("only --verbose has the breakdowns, such as the verification's own breaches
 const accepted = { expected: [{ signature: 'ledger.acked-present', cause: '' }] };
 
 test.each([
-  [check('ledger.total-zero', 'unknown'), '? not decided;'],
-  [check('ledger.final-total', 'valid', { isCutShort: true }), '? not decided;'],
-  [check('ledger.balance-chain', 'invalid'), '✗ corrupt data (ledger.balance-chain);'],
-  [check('truth.replicas', 'invalid'), '✗ corrupt data (truth.replicas);'],
+  [check('ledger.total-zero', 'unknown'), '? not fully checked;'],
+  [check('ledger.final-total', 'valid', { isCutShort: true }), '? not fully checked;'],
+  [check('ledger.balance-chain', 'invalid'), '✗ corrupt data;'],
+  [check('truth.replicas', 'invalid'), '✗ corrupt data;'],
   [check('ledger.acked-present', 'valid', accepted), 'data was lost as expected'],
 ])('money is not called conserved after %j', (result, state) => {
   expect(textOf([result])).toContain(`money        ${state}`);
@@ -100,12 +100,12 @@ test.each([
 
 test('money is not called conserved if no verification has returned a total', () => {
   const money = { transfers: 5, verifications: 0, otherOperations: 0 };
-  expect(textOf([], { money })).toContain('money        ? not decided; 5 transfers');
+  expect(textOf([], { money })).toContain('money        ? not fully checked; 5 transfers');
 });
 
 test('a panic that only the log shows is not reported as no panic', () => {
   expect(textOf([check('quota.no-panic', 'invalid')])).toContain(
-    'memory       ✗ a crash or panic (quota.no-panic); 2,247 quota breaches',
+    'memory       ✗ a crash or panic; 2,247 quota breaches',
   );
 });
 
@@ -123,22 +123,22 @@ test.each([
   check('ledger.total-zero', 'invalid', { evidence: { component: 'memory' } as never }),
 ])('a row lost in a spill belongs to memory, if $name finds it', (violated) => {
   expect(textOf([violated])).toContain('✓ conserved');
-  expect(textOf([violated])).toContain(`memory       ✗ a wrong answer (${violated.name})`);
+  expect(textOf([violated])).toContain(`memory       ✗ a wrong answer;`);
 });
 
 test('unexplained errors are listed by code, within 80 columns', () => {
   const codes = [9001, 9002, 9003, 9004, 9005, 9007];
   const unexplained = Object.fromEntries(codes.map((code) => [code, 1000]));
   expect(textOf([], { errors: { excused: 0, unexplained } })).toContain(
-    'errors       6,000 without a known cause: 9001×1,000, 9002×1,000, 9003×1,000,\n' +
-      '             9004×1,000, 9005×1,000, 9007×1,000',
+    'errors       6,000 that no fault explains: error 9001 (1,000),\n' +
+      '             error 9002 (1,000), error 9003 (1,000), error 9004 (1,000),\n',
   );
 });
 
 test('one collapse decides the row of recovery', () => {
   const recovery = { recovered: 3, collapsed: 1, notChecked: 0 };
   expect(textOf([check('progress.recovery', 'invalid')], { recovery })).toMatch(
-    /recovery +✗ no progress \(progress.recovery\);\s+the load recovered in 3 of 4 comparisons/,
+    /recovery +✗ no progress;\s+the load recovered in 3 of 4 comparisons/,
   );
 });
 

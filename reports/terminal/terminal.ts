@@ -7,7 +7,7 @@ export interface TextOptions {
   readonly colour: boolean;
   /** Whether to print the statistics and the evidence, too. */
   readonly verbose?: boolean;
-  /** Width of the terminal; absent for a file or a pipe, where a sentence stays one line. */
+  /** Width of the terminal; absent for a file, in which a sentence stays one line. */
   readonly columns?: number;
 }
 
@@ -29,9 +29,14 @@ export function painted({ colour }: TextOptions, style: keyof typeof STYLES, tex
   return colour ? STYLES[style].bold(text) : text;
 }
 
-/** Truncates to `most` characters. The default suits a cause, which the report has in full. */
+/**
+ * Truncates to `most` characters, between two words unless the last is very long. The default suits
+ * a cause, which the report has in full. For a sentence, `abridged` leaves out whole clauses.
+ */
 export function shortened(text: string, most = 160): string {
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+  if (text.length <= most) return text;
+  const end = text.lastIndexOf(' ', most - ' …'.length);
+  return end < most / 4 ? `${text.slice(0, most - 1)}…` : `${text.slice(0, end)} …`;
 }
 
 /** Joins the non-empty parts. */

@@ -15,30 +15,31 @@ import {
   verdictLabel,
 } from '../wording/quota-table.ts';
 import { failedLines, nameOfLine, signed, VERDICT_SIGN } from '../wording/wording.ts';
+import { sections } from './layout.ts';
 
-/** The table of quotas, the conclusions and findings of each target, and the verdict. */
+/** The verdict, the table of quotas, and the conclusions and findings of each target. */
 export function renderQuotaText(report: QuotaReport, options: TextOptions): string {
   const { verdict, targets, isEstimate } = report;
-  const width = proseWidth(options);
-  const last = [
-    painted(options, verdict, signed(verdict, verdictLabel(report))),
-    wrap(oneLine(report.cause), width),
-    report.report !== '' &&
-      targets.some((target) => target.findings?.length) &&
-      findingsFolderLine(
-        report.report.replace(/report\.html$/, 'findings'),
-        ...targets.map(({ origin }) => origin),
-      ),
-    report.report !== '' && `report: ${report.report}`,
-  ];
-  const parts = [
-    isEstimate && wrap(ESTIMATE_NOTICE, width),
-    wrap((report.ignored ?? []).map((text) => `ignored: ${oneLine(text)}`).join('\n'), width),
-    table(report, options),
-    ...targets.map((target) => findings(target, options)),
-    joined(last),
-  ];
-  return `${joined(parts, '\n\n')}\n`;
+  const prose = (text: string): string => wrap(oneLine(text), proseWidth(options));
+  return sections(
+    [
+      painted(options, verdict, signed(verdict, verdictLabel(report))),
+      prose(report.cause),
+      isEstimate && prose(ESTIMATE_NOTICE),
+      ...(report.ignored ?? []).map((text) => prose(`ignored: ${text}`)),
+    ],
+    [table(report, options)],
+    ...targets.map((target) => [findings(target, options)]),
+    [
+      report.report !== '' &&
+        targets.some((target) => target.findings?.length) &&
+        findingsFolderLine(
+          report.report.replace(/report\.html$/, 'findings'),
+          ...targets.map(({ origin }) => origin),
+        ),
+      report.report !== '' && `report: ${report.report}`,
+    ],
+  );
 }
 
 function table(report: QuotaReport, options: TextOptions): string {

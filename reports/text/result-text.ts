@@ -1,5 +1,5 @@
+import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
-import { clockMs } from '../../base/virtual-time.ts';
 import { bisectCommands } from '../bug-report/bisect-commands.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
@@ -7,10 +7,10 @@ import {
   findingsFolderLine,
   findingsLines,
 } from '../bug-report/findings-text.ts';
-import { withSides } from '../drawing/bridges.ts';
+import { harmsOfRun } from '../failures/of-run.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { rowsOfRun } from '../summary/run-rows.ts';
-import { describeAllHarms, leadOfRun, titleOfRun } from '../summary/run-title.ts';
+import { describeAllHarms, titleOfRun } from '../summary/run-title.ts';
 import { warningsOf } from '../summary/run-warnings.ts';
 import {
   earlyEndOf,
@@ -22,54 +22,71 @@ import {
 import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
 import { acceptLines, WAVETANK_DEFECT } from '../wording/expected.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../wording/panics.ts';
-import { earlierStepOf, faultsAtCause } from '../wording/plan-outcome.ts';
 import { lengthOfRun } from '../wording/target-wording.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording/wording.ts';
+import { acceptedDamage, commandLines, FAILURES_NAMED, failureLines, sections } from './layout.ts';
 import { rowLines } from './row-lines.ts';
+import { blocksOfRun } from './run-blocks.ts';
 
 /**
- * The result of a run in about ten lines: the verdict, the worst harm, its cause, the rows, the
- * path of the report, and the next command. With `verbose`, all commands.
+ * The result of a run in the layout of `layout.ts`. With `verbose` it has the violated rules and
+ * all commands. Ends with a line feed.
  */
 export function resultLines(report: RunReport, options: TextOptions): string {
-  const { summary, commands } = report;
-  const { verdict, sentence, isFinding } = standingOf(report);
+  const { summary } = report;
+  const { verdict, sentence } = standingOf(report);
   const isRunning = report.running !== undefined;
   const label =
     verdict === 'running'
       ? painted(options, 'plain', '… running')
       : painted(options, verdict, signed(verdict) + (isRunning ? ', still running' : ''));
-  const { harms, relation } = leadOfRun(summary);
-  const cause = [
-    ...harms.map((one) => one.sentence),
-    sentence === NO_VIOLATION ? '' : joined([relation, sentence], ': '),
-    ...(isFinding ? findingLines(report) : []),
+  const prose = (line: string): string => fitted(options, oneLine(line));
+  const blocks = blocksOfRun(report);
+  const shown = options.verbose ? blocks : blocks.slice(0, FAILURES_NAMED);
+  const head = [
+    fitted(options, `${label}: ${oneLine(titleOfRun(summary))}`),
+    ...acceptedDamage(harmsOfRun(summary.violations ?? []), blocks).map(prose),
+    blocks.length === 0 && sentence !== NO_VIOLATION && prose(sentence),
   ];
-  const context = [
+  const notes = [
+    blocks.length > shown.length && `and ${counted(blocks.length - shown.length, 'more failure')}`,
+    ...(options.verbose ? [violatedLine(report), describeAllHarms(summary)] : []),
+    blocks.length > 0 && panicLine(report),
+    summary.isWavetankDefect && WAVETANK_DEFECT,
     earlyEndOf(report),
     seededDefects(summary),
     ...warningsOf(summary).map((text) => `warning: ${text}`),
   ];
   const time = { name: 'time', lines: [lengthOfRun(summary).withWallTime] };
-  const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
+  return sections(
+    head,
+    ...failureLines(shown, options),
+    notes.map((line) => line && prose(line)),
+    findingsLines(summary.findings).map((line) => fitted(options, line)),
+    rowLines([...rowsOfRun(report), time], options),
+    closingLines(report, options, blocks[0]?.command),
+  );
+}
+
+/** @param shown the command that the worst failure has shown */
+function closingLines(report: RunReport, options: TextOptions, shown?: string): (string | false)[] {
+  const { summary, commands, running } = report;
   const prose = (line: string): string => fitted(options, oneLine(line));
-  const steps = [pendingTrace(report) ?? [], next].flat();
-  return joined([
-    fitted(options, `${label}: ${oneLine(titleOfRun(summary))}`),
-    ...cause.map(prose),
-    ...rowLines([...rowsOfRun(report), time], options),
-    ...context.map(prose),
-    ...findingsLines(summary.findings).map((line) => fitted(options, line)),
-    ...(failsOnlyForKnownDefects(summary) ? [prose(EXPECT_KNOWN_DEFECTS)] : acceptLines(summary)),
+  const next = running ? [] : options.verbose === true ? commands : nextCommand(report);
+  const steps = [pendingTrace(report) ?? [], next].flat().filter((one) => one.command !== shown);
+  return [
+    ...(failsOnlyForKnownDefects(summary)
+      ? [prose(EXPECT_KNOWN_DEFECTS)]
+      : acceptLines(summary, options)),
     ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
-      !isRunning &&
+      !running &&
       findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),
     ...bisectLines(report),
-    summary.servers?.data && `server data: ${summary.servers.data}`,
+    summary.servers?.data !== undefined && `server data: ${summary.servers.data}`,
     summary.report !== '' && `report: ${summary.report}`,
-    ...steps.map(({ purpose, command }) => `${purpose}: ${command}`),
-  ]);
+    ...steps.map(({ purpose, command }) => commandLines(purpose, command, options)),
+  ];
 }
 
 /** For the worst regression. The bug report of each finding has its own commands. */
@@ -88,20 +105,6 @@ function gapsOf({ summary, contract }: RunReport): readonly string[] {
   const { notExamined = [], unreachedOperators = [] } = contract ?? {};
   if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
   return [...notExamined, `operators that were in no plan: ${unreachedOperators.join(', ')}`];
-}
-
-function findingLines(report: RunReport): string[] {
-  const { firstViolation: first } = report;
-  const stepAtUs = earlierStepOf(report);
-  const around = first && faultsAtCause(withSides(report), first, stepAtUs);
-  const caused = stepAtUs === undefined ? '' : `, caused at ${clockMs(stepAtUs)}`;
-  return [
-    violatedLine(report),
-    first ? `First seen at ${clockMs(first.atUs)}${caused}. ${around}` : '',
-    describeAllHarms(report.summary),
-    panicLine(report),
-    report.summary.isWavetankDefect ? WAVETANK_DEFECT : '',
-  ];
 }
 
 function violatedLine({ summary, headline }: RunReport): string {

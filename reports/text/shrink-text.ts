@@ -23,11 +23,11 @@ export function describeNoReturn({
   const { lostAtUs, openAtUs, branches } = noReturn;
   if (openAtUs === undefined)
     return [`The failure is no race: it recurred in all ${branches} runs with other timing.`];
-  const when = lostAtUs > seconds * 1e6 ? ', during the final operations and reads' : '';
-  const from = openAtUs === 0 ? 'the start' : span(openAtUs);
-  const until = span(lostAtUs);
-  const place = from === until ? `at ${until}` : `between ${from} and ${until}`;
-  return [`The failure depends on timing. The deciding step is probably ${place}${when}.`];
+  const when = lostAtUs > seconds * 1e6 ? ', while the last operations end' : '';
+  const [from, until] = [span(openAtUs), span(lostAtUs)];
+  const later = from === until ? `at ${until}` : `between ${from} and ${until}`;
+  const place = openAtUs === 0 ? `in the first ${until}` : later;
+  return [`The failure is a race, which probably happens ${place}${when}.`];
 }
 
 /** Sentences on a shrunk run: a lowered quota, and when its failure became inevitable. */

@@ -9,18 +9,22 @@ const ESCAPE = String.fromCharCode(27);
 
 describe('the report on a terminal', () => {
   it('is the verdict, the cause, the faults at that time, the report and the next command', () => {
-    const lines = renderText(sampleReport({ verdict: 'invalid' }), plain).split('\n');
-    expect(lines).toEqual([
-      '✗ invalid: ledger on simulated TiDB v8.5.0, seed 18446744073709551557',
-      'The balances of all accounts sum to 97 instead of 0: posting #41234 credited account 17 ' +
-        'but did not debit account 4.',
-      'Violated: ledger.sum-is-zero, the balances of all accounts sum to 0.',
-      expect.stringMatching(/^First seen at 0:37:12.123\. .*the last, kill tidb-1, had ended/),
-      'time         1:00:00 of virtual time in 3.2 s',
-      'report: store/ledger/20261121T070000-7/report.html',
-      "Run it again: npx wavetank replay 'store/ledger/20261121T070000-7'",
-      '',
-    ]);
+    const text = renderText(sampleReport({ verdict: 'invalid' }), { ...plain, columns: 80 });
+    expect(text).toMatchInlineSnapshot(`
+      "✗ invalid: ledger on simulated TiDB v8.5.0, seed 18446744073709551557
+
+      1) a violation                                                    at 0:37:12.123
+         The balances of all accounts sum to 97 instead of 0: posting #41234 credited
+         account 17 but did not debit account 4.
+         faults   No fault was active; the last, kill tidb-1, had ended 7.1 s earlier,
+                  and the next, kill tikv-3, began 1 min 23 s later.
+         repeat   npx wavetank replay 'store/ledger/20261121T070000-7'
+
+      time         1:00:00 of virtual time in 3.2 s
+
+      report: store/ledger/20261121T070000-7/report.html
+      "
+    `);
   });
 
   it('names the operators that a search has not met', () => {
@@ -51,7 +55,7 @@ describe('the report on a terminal', () => {
   it('calls a run that is in progress running, and not unknown', () => {
     const report = { ...sampleReport({ verdict: 'unknown' }), running: { updatedAt: '' } };
     expect(renderText(report, plain)).toMatch(
-      /^… running: .*\nno violation so far\ntime .*\nreport: .*\n$/,
+      /^… running: .*\nno violation so far\n\ntime .*\n\nreport: .*\n$/,
     );
     expect(renderText(report, verbose)).not.toContain('unknown');
   });
@@ -71,7 +75,7 @@ describe('the report on a terminal', () => {
       return renderText(report, plain);
     };
     expect(textOf('unknown', 'interrupted; all checks passed')).toMatch(
-      /^\? unknown: .*\ninterrupted; all checks passed\ntime /,
+      /^\? unknown: .*\ninterrupted; all checks passed\n\ntime /,
     );
     expect(textOf('invalid', 'interrupted; it covered 30 s')).toContain(
       '\nInterrupted; it covered 30 s.\n',

@@ -30,7 +30,7 @@ import { statementLines } from './statements-text.ts';
  */
 export function renderText(report: RunReport, options: TextOptions): string {
   const details = options.verbose === true && fitted(options, detailsOf(report, options));
-  return `${joined([details, resultLines(report, options)], '\n\n')}\n`;
+  return joined([details, resultLines(report, options)], '\n\n');
 }
 
 function detailsOf(report: RunReport, options: TextOptions): string {

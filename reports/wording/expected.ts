@@ -2,7 +2,7 @@
 
 import type { ReportedCheck } from '../model/run-report.ts';
 import type { FailureAdvice } from '../model/run-summary.ts';
-import { oneLine } from '../terminal/terminal.ts';
+import { fitted, oneLine, type TextOptions } from '../terminal/terminal.ts';
 
 export const WAVETANK_DEFECT =
   'This is a defect of Wavetank, not of TiDB: a built-in case failed on the simulation without a seeded or modelled defect.';
@@ -18,8 +18,12 @@ export function entryLines(entries: readonly string[]): string[] {
   return ['expected-findings:', ...entries.map((entry) => `  - ${oneLine(JSON.stringify(entry))}`)];
 }
 
-export function acceptLines(advice: FailureAdvice): string[] {
-  return advice.acceptable ? [`${howToAccept(advice)}:`, ...entryLines(advice.acceptable)] : [];
+/** A terminal does not offer to accept lesser failures while one that cannot be accepted is open. */
+export function acceptLines(advice: FailureAdvice, options: TextOptions): string[] {
+  const { acceptable, unexpected = [] } = advice;
+  if (acceptable === undefined || (acceptable.length < unexpected.length && !options.verbose))
+    return [];
+  return [fitted(options, `${howToAccept(advice)}:`), ...entryLines(acceptable)];
 }
 
 /** The signatures of the expected violations of a run. */

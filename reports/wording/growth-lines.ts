@@ -18,7 +18,9 @@ export function isLeakCheck(name: string): boolean {
 export function uncheckedLeaks(checks: readonly ReportedCheck[]): string {
   const partial = checks.filter(({ name, examined }) => isLeakCheck(name) && examined);
   const skipped = Math.max(0, ...partial.map((check) => check.skipped ?? 0));
-  return skipped === 0 ? '' : `leaks of ${counted(skipped, 'server')} with too few samples`;
+  return skipped === 0
+    ? ''
+    : `leaks in ${counted(skipped, 'server')}, which ran too briefly to show one`;
 }
 
 /** For a result: the first parts of each resource of each server. The page has all. */

@@ -13,6 +13,7 @@ import { Injector } from '../../nemesis/inject/inject.ts';
 import { inOrder, PlanTooLarge } from '../../nemesis/plan/plan.ts';
 import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
+import { faultInWords } from '../../reports/wording/fault-words.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
 import { matcherOf } from './expected-violations.ts';
 import { OperationsInFlight } from './in-flight.ts';
@@ -341,6 +342,11 @@ export class ActiveRun {
     return this.phases.find(({ name }) => name === 'safety');
   }
 
+  private readonly activeFaults = (): string[] =>
+    (this.injector?.activeRecords() ?? [])
+      .filter(({ fault }) => fault !== 'point')
+      .map(faultInWords);
+
   private state(phase: PhaseName): RunState {
     const { cluster, plan, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
     const safety = this.safety();
@@ -353,7 +359,9 @@ export class ActiveRun {
         untilUs: Math.min(safety.untilUs, safety.fromUs + stopAtUs),
       },
       tally: this.tally,
+      version: this.input.version,
       faults: { acted, begun, running, planned },
+      activeFaults: this.activeFaults,
       events: cluster.events,
       breaches: this.live.breaches,
       findings: this.live.findings,

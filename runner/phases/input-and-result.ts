@@ -141,6 +141,7 @@ export interface RunState {
   /** When the safety phase began and will end; undefined while the tables are loaded. */
   readonly safety: { readonly fromUs: number; readonly untilUs: number } | undefined;
   readonly tally: Tally;
+  readonly version: string;
   readonly faults: {
     /** Those that have ended, and that the result counts. The other numbers are of plan entries. */
     readonly acted: number;
@@ -148,6 +149,8 @@ export interface RunState {
     readonly running: number;
     readonly planned: number;
   };
+  /** `kill tikv-1`, in the order in which they began, and without fault points. */
+  activeFaults(): readonly string[];
   readonly events: number;
   readonly breaches: BreachesByOutcome;
   /** Signatures of the quota contract so far; absent where there are none. */

@@ -3,7 +3,8 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { RunState } from '../phases/input-and-result.ts';
 import { Tally } from '../phases/series.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
-import { progressOn, replaceable } from './progress.ts';
+import { progressOn } from './progress.ts';
+import { progressLine } from './progress-line.ts';
 
 function state(seconds: number): RunState {
   const tally = new Tally('ledger');
@@ -14,6 +15,8 @@ function state(seconds: number): RunState {
     safety: { fromUs: 0, untilUs: 4000 * SECOND_US },
     tally,
     faults: { acted: 3, begun: 3, running: 1, planned: 34 },
+    version: 'v8.5.0',
+    activeFaults: () => ['kill tikv-1'],
     events: seconds * 1000,
     breaches: { spilled: 0, cancelled: 0, panicked: 0, interrupted: 0, completed: 0 },
     violations: [],
@@ -47,8 +50,8 @@ describe('progress', () => {
     const breaches = { spilled: 3, cancelled: 0, panicked: 120, interrupted: 0, completed: 0 };
     for (ms of [1, 2, 5000]) progress.update({ ...state(62), violations, breaches });
     expect(lines).toEqual([
-      '✗ quota.no-panic violated at 0:01:01.000: it panicked\n',
-      expect.stringContaining(' · ✗ invalid · 120 panics · 3 spilled, 0 cancelled · '),
+      '✗ a crash or panic at 0:01:01.000: it panicked\n',
+      expect.stringMatching(/ · ✗ invalid · .*120 panics · /),
     ]);
   });
 
@@ -60,30 +63,29 @@ describe('progress', () => {
     const violations = [{ rule: 'quota.no-panic', cause: 'it panicked', atUs: 0 }] as const;
     for (ms of [1, 5000]) progress.update({ ...state(62), violations });
     expect(lines).toEqual([
-      'to compare with the base: quota.no-panic violated at 0:00:00.000: it panicked\n',
+      'to compare with the base: a crash or panic at 0:00:00.000: it panicked\n',
       expect.not.stringContaining('invalid'),
     ]);
   });
 
-  test('has the position, money, memory and the wall time within 80 columns', () => {
+  test('has the version, the time left, transfers, breaches and the fault in 80 columns', () => {
     const lines: string[] = [];
     let ms = 0;
     const stream = { isTTY: true, columns: 80, write: (text: string) => lines.push(text) };
     const progress = progressOn(stream, () => ms);
     const { tally } = state(0);
-    tally.transfers = 1;
-    tally.verifications.ok = 1;
+    tally.transfers = 801_442;
     const breaches = { spilled: 935, cancelled: 1859, panicked: 0, interrupted: 6, completed: 0 };
     for (ms of [0, 1000]) progress.update({ ...state(ms / 100), tally, breaches });
-    expect(lines[0]).toContain(
-      '0:00:10 of 1:06:40 · money ✓ · no panic in 2,800 breaches · 6 min 39 s left',
+    expect(lines[0]?.slice(5)).toBe(
+      'v8.5.0 0 % · 6 min 39 s left · 801k transfers · 2,800 breaches · kill tikv-1',
     );
     ms = 2000;
-    const cause = 'a wrong total '.repeat(9);
+    const cause = 'a wrong total '.repeat(8);
     const violations = [{ rule: 'ledger.total-zero', cause, atUs: 1 }] as const;
     progress.update({ ...state(20), tally, violations, breaches: { ...breaches, panicked: 2 } });
     expect(lines[1]).toMatch(/ (a|wrong|total)\n {2}(a|wrong|total) /);
-    expect(lines[2]).toContain('0:00:20 of 1:06:40 · ✗ invalid · 2 panics in 2,802 breaches');
+    expect(lines[2]).toContain('v8.5.0 0 % · ✗ invalid · 6 min 38 s left · 2 panics');
   });
 
   test('of a run for a wall time shows the wall time that is left', () => {
@@ -92,13 +94,12 @@ describe('progress', () => {
     const progress = progressOn({ write: (text: string) => lines.push(text) }, () => ms, 65_000);
     const safety = { fromUs: 0, untilUs: OPEN_ENDED_US };
     for (ms of [0, 5000]) progress.update({ ...state(ms), safety });
-    expect(lines[0]).toMatch(/^safety {3}1:23:20 · 1 min 00 s left · .* · 3 faults · /);
+    expect(lines[0]).toMatch(/^v8.5.0 1:23:20 · 1 min 00 s left · /);
   });
 
   test('without a terminal is a plain line every few seconds', () => {
     expect(printed(false)).toEqual([
-      'safety   0:41:40 of 1:06:40 62 % · 6 s left · 1,234 ok, 0 fail, 0 info · 0 verified · ' +
-        '3 faults · 500,000 events/s · 500×\n',
+      'v8.5.0 62 % · 6 s left · 1,234 operations · kill tikv-1\n',
       'a word\n',
     ]);
   });
@@ -123,15 +124,26 @@ describe('progress', () => {
     at(4000, state(1));
     expect(at(9000, state(2000.5))).toContain(' · 17 s left · ');
     const final = { ...state(4100), phase: 'liveness' } as const;
-    expect(at(14_000, final)).toMatch(/^liveness 1:08:20 · about 12 s left · /);
-    expect(at(34_000, final)).toContain(' · final checks for 20 s so far · ');
+    expect(at(14_000, final)).toMatch(/^v8.5.0 final checks · about 12 s left · /);
+    expect(at(34_000, final)).toContain('final checks · 20 s so far · ');
   });
 
-  test('never wraps: parts that do not fit are left out, the last one first', () => {
-    const shown = (columns: number) =>
-      replaceable(['safety 62 %', '1,234 ok', '500×'], { columns, write: () => 0 }).slice(5);
-    expect([0, 80].map(shown)).toEqual(Array(2).fill('safety 62 % · 1,234 ok · 500×'));
-    expect(shown(29)).toBe('safety 62 % · 1,234 ok');
-    expect(shown(8)).toBe('safety ');
+  test('leaves out a part that does not fit, unless it has a shorter form', () => {
+    const parts = ['62 %', '1,234 transfers', ['clock skew of tikv-1', '1 fault']];
+    const shown = (columns: number) => progressLine(parts, { columns, write: () => 0 });
+    expect([80, 40, 20].map(shown)).toEqual([
+      '62 % · 1,234 transfers · clock skew of tikv-1\n',
+      '62 % · 1,234 transfers · 1 fault\n',
+      '62 % · 1 fault\n',
+    ]);
+  });
+
+  test('never goes a minute without a line in a run of hours', () => {
+    const times = [0];
+    let ms = 0;
+    const progress = progressOn({ write: () => times.push(ms) }, () => ms);
+    for (; ms < 3 * 3_600_000; ms += 1000) progress.update(state(1));
+    const gaps = times.slice(1).map((time, at) => time - (times[at] ?? 0));
+    expect(Math.max(...gaps, ms - (times.at(-1) ?? 0))).toBeLessThan(60_000);
   });
 });

@@ -1,47 +1,35 @@
-import { count, counted } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import { harmOf } from '../../checker/rows/catalogue.ts';
-import { MONEY } from '../../checker/rows/money.ts';
-import { isSubjectOf } from '../../checker/rows/row-subject.ts';
+import { plainSentence } from '../../reports/failures/tell.ts';
+import { abridged } from '../../reports/terminal/abridge.ts';
 import { printable } from '../../reports/terminal/printable.ts';
-import { oneLine } from '../../reports/terminal/terminal.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
+import { describeHarm } from '../../rules/harm.ts';
 import type { RunState } from '../phases/input-and-result.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
+import {
+  ERASE_LINE,
+  type ProgressPart,
+  type ProgressStream,
+  partsOfWork,
+  progressLine,
+  type WorkDone,
+  widthOf,
+} from './progress-line.ts';
 
 /** A terminal line is rewritten this often; wall ms. */
 const TERMINAL_MS = 100;
 /** Without a terminal, lines become rarer as the run goes on; wall ms. */
-const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 60_000 };
-export const ERASE_LINE = '\r\u001b[2K';
-const BETWEEN = ' · ';
-const INVALID = '✗ invalid';
-/** Columns that the full line needs to reach its faults. */
-const WIDE = 150;
+const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 45_000 };
+/** The result has the whole sentence of a violation, and the page every further one. */
+const VIOLATION_CHARS = 120;
 
 /**
  * The final checks of a simulation read its table about this many times as long as its setup took
  * to load and verify it. Measured on ledgers with an age of hours.
  */
 const FINAL_CHECKS_PER_SETUP = 3;
-
-/** Where progress is printed: standard error, or a mock. */
-export interface ProgressStream {
-  readonly isTTY?: boolean;
-  readonly columns?: number;
-  write(text: string): unknown;
-}
-
-/**
- * A line that the next one overwrites. On a narrow terminal its last parts are dropped, because a
- * wrapped line cannot be erased.
- */
-export function replaceable(parts: readonly string[], { columns }: ProgressStream): string {
-  const width = columns ? columns - 1 : Number.POSITIVE_INFINITY;
-  let count = parts.length;
-  while (count > 1 && parts.slice(0, count).join(BETWEEN).length > width) count--;
-  return ERASE_LINE + parts.slice(0, count).join(BETWEEN).slice(0, width);
-}
 
 /** Shows the progress of a run: one rewritten line on a terminal, plain lines elsewhere. */
 export interface Progress {
@@ -83,36 +71,31 @@ export function progressOn(
   };
   let printed = 0;
   let replay: { readonly untilUs: number; readonly fromMs: number; shownMs: number } | undefined;
-  let last = { ms: beganMs, events: 0, nowUs: 0 };
+  let shownMs = beganMs;
   /** When the safety phase was first seen, and where it was then. */
   let first: { readonly ms: number; readonly nowUs: number } | undefined;
   let finalFromMs: number | undefined;
   return {
     update(state) {
       for (const violation of state.violations.slice(printed)) {
-        const mark = violationMark(hasBase);
-        say(wrap(`${mark} ${describeViolation(violation)}`, stream.columns || Infinity));
+        say(wrap(`${violationMark(hasBase)} ${describeViolation(violation)}`, widthOf(stream)));
         printed++;
       }
       const ms = now();
       if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
       if (state.phase === 'liveness') finalFromMs ??= ms;
-      if (ms - last.ms < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
-      const seconds = (ms - last.ms) / 1000;
+      if (ms - shownMs < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
+      shownMs = ms;
       const rates = {
-        eventsPerSecond: (state.events - last.events) / seconds,
-        speed: (state.nowUs - last.nowUs) / 1e6 / seconds,
         meanSpeed: first === undefined ? 0 : (state.nowUs - first.nowUs) / 1e3 / (ms - first.ms),
         wallLeftMs: wallLimitMs - (ms - (first?.ms ?? ms)),
         finalChecksMs:
           state.events === 0 ? 0 : FINAL_CHECKS_PER_SETUP * ((first?.ms ?? ms) - beganMs),
         inFinalChecksMs: finalFromMs === undefined ? undefined : ms - finalFromMs,
       };
-      const isNarrow = isTerminal && (stream.columns || WIDE) < WIDE;
-      const described = isNarrow ? describeBriefly(state, rates) : describe(state, rates);
-      const parts = hasBase ? described.filter((part) => part !== INVALID) : described;
-      last = { ms, events: state.events, nowUs: state.nowUs };
-      stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
+      const isInvalid = state.violations.length > 0 && !hasBase;
+      const parts = partsOfRun(activityOf(state), isInvalid, timeLeft(state, rates));
+      stream.write(progressLine(parts, stream));
     },
     replaying(nowUs, untilUs) {
       const ms = now();
@@ -121,11 +104,11 @@ export function progressOn(
       replay.shownMs = ms;
       const leftUs = (1000 * (ms - replay.fromMs) * (untilUs - nowUs)) / nowUs;
       const parts = [
-        `replay   ${clock(nowUs)} of ${clock(untilUs)}`,
+        `replaying ${clock(nowUs)} of ${clock(untilUs)}`,
         `${span(leftUs)} left`,
         'Ctrl-C skips it',
       ];
-      stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
+      stream.write(progressLine(parts, stream));
     },
     say,
     done() {
@@ -135,10 +118,7 @@ export function progressOn(
 }
 
 interface Rates {
-  readonly eventsPerSecond: number;
-  /** Virtual seconds per wall second. */
-  readonly speed: number;
-  /** The same since the faults began; 0 if that is not known. */
+  /** Virtual seconds per wall second since the faults began; 0 if that is not known. */
   readonly meanSpeed: number;
   /** Until the wall time limit; infinite without one. */
   readonly wallLeftMs: number;
@@ -148,62 +128,45 @@ interface Rates {
   readonly inFinalChecksMs: number | undefined;
 }
 
-function describe(state: RunState, rates: Rates): string[] {
-  const { tally, faults } = state;
-  const { ok, fail, info } = tally.operations;
-  return [
-    `${state.phase.padEnd(8)} ${position(state)}`,
-    ...timeLeft(state, rates),
-    ...findings(state),
-    `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
-    `${tally.verifications.ok} verified`,
-    counted(faults.acted, 'fault'),
-    // On real servers there are no events to count, and time is wall time.
-    ...(state.events === 0
-      ? []
-      : [
-          `${count(Math.round(rates.eventsPerSecond))} events/s`,
-          `${count(Math.round(rates.speed))}×`,
-        ]),
-  ];
+/** What a run is doing. A worker sends it to its soak. */
+export interface RunActivity extends WorkDone {
+  readonly version: string;
+  /** `27 %`, the time of a run without an end, or the phase before or after the workload. */
+  readonly position: string;
+  readonly findings: number;
+  /** The fault that began last, and the number of all that are active; empty if none is. */
+  readonly faults: readonly string[];
 }
 
-/** The position, the verdicts so far and the wall time to go come first, to fit 80 columns. */
-function describeBriefly(state: RunState, rates: Rates): string[] {
-  const { ok, fail, info } = state.tally.operations;
-  const { spilled, cancelled, panicked } = state.breaches;
-  const breaches = Object.values(state.breaches).reduce((sum, times) => sum + times);
-  const panics = panicked === 0 ? 'no panic' : counted(panicked, 'panic');
-  const { phase, nowUs, safety, tally, violations } = state;
-  const hasLength = safety !== undefined && nowUs < safety.untilUs && !hasNoEnd(state);
-  const violated = [...violations.map(({ rule }) => rule), ...(state.expectedChecks ?? [])];
-  const isOfMoney = (rule: string): boolean => isSubjectOf(MONEY, { rule, harm: harmOf({ rule }) });
-  const isVerified = tally.transfers > 0 && tally.verifications.ok > 0;
-  const parts = [
-    hasLength
-      ? `${clock(nowUs - safety.fromUs)} of ${clock(safety.untilUs - safety.fromUs)}`
-      : `${phase} ${clock(nowUs)}`,
-    violations.length > 0 && INVALID,
-    isVerified && !violated.some(isOfMoney) && 'money ✓',
-    breaches > 0 && `${panics} in ${counted(breaches, 'breach')}`,
-    ...timeLeft(state, rates),
-    `${count(ok + fail + info)} ops`,
-    counted(state.faults.acted, 'fault'),
-    spilled + cancelled > 0 && `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
-  ];
-  return parts.filter((part) => part !== false);
+export function activityOf(state: RunState): RunActivity {
+  const { tally, breaches, findings = 0 } = state;
+  const active = state.activeFaults();
+  const newest = active.at(-1);
+  return {
+    // Real servers list each component, and TiDB comes first.
+    version: state.version.split(', ')[0] ?? '',
+    position: positionOf(state),
+    transfers: tally.transfers,
+    operations: tally.operations.ok,
+    breaches: Object.values(breaches).reduce((sum, times) => sum + times),
+    panics: breaches.panicked,
+    findings,
+    faults: newest === undefined ? [] : [newest, counted(active.length, 'active fault')],
+  };
 }
 
-/** The worst news comes first, because a narrow terminal drops the last parts. */
-function findings({ violations, breaches, findings = 0 }: RunState): string[] {
-  const { spilled, cancelled, panicked } = breaches;
-  const verdict = violations.length > 0 ? [INVALID] : [];
-  if (findings > 0) verdict.push(counted(findings, 'finding'));
-  if (spilled + cancelled + panicked === 0) return verdict;
+export function partsOfRun(
+  run: RunActivity,
+  isInvalid: boolean,
+  left: ProgressPart,
+): ProgressPart[] {
   return [
-    ...verdict,
-    counted(panicked, 'panic'),
-    `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
+    `${run.version} ${run.position}`,
+    isInvalid && '✗ invalid',
+    left,
+    run.findings > 0 && counted(run.findings, 'finding'),
+    ...partsOfWork(run),
+    run.faults,
   ];
 }
 
@@ -214,7 +177,7 @@ function timeLeft(state: RunState, rates: Rates): string[] {
     const leftMs = finalChecksMs - inFinalChecksMs;
     return leftMs > 0
       ? [`about ${span(1000 * leftMs)} left`]
-      : [`final checks for ${span(1000 * inFinalChecksMs)} so far`];
+      : [`${span(1000 * inFinalChecksMs)} so far`];
   }
   const { nowUs, safety } = state;
   if (safety === undefined || nowUs >= safety.untilUs) return [];
@@ -224,7 +187,7 @@ function timeLeft(state: RunState, rates: Rates): string[] {
   if (!Number.isFinite(loadUs) || loadUs === 0) return [];
   return [
     state.events === 0
-      ? `${span(loadUs)} until the final checks`
+      ? `${span(loadUs)} of load left`
       : `${span(loadUs + 1000 * finalChecksMs)} left`,
   ];
 }
@@ -233,15 +196,16 @@ function hasNoEnd({ safety }: RunState): boolean {
   return safety !== undefined && safety.untilUs - safety.fromUs >= OPEN_ENDED_US;
 }
 
-function position(state: RunState): string {
-  const { nowUs, safety } = state;
-  // Later phases have no fixed length.
-  if (safety === undefined || nowUs >= safety.untilUs || hasNoEnd(state)) return clock(nowUs);
-  const share = (nowUs - safety.fromUs) / Math.max(1, safety.untilUs - safety.fromUs);
-  const percent = Math.floor(share * 100);
-  return `${clock(nowUs)} of ${clock(safety.untilUs)} ${percent} %`;
+function positionOf(state: RunState): string {
+  const { nowUs, safety, phase } = state;
+  if (safety === undefined) return 'loading';
+  if (phase !== 'safety' || nowUs >= safety.untilUs) return 'final checks';
+  if (hasNoEnd(state)) return clock(nowUs);
+  return `${Math.floor((100 * (nowUs - safety.fromUs)) / (safety.untilUs - safety.fromUs))} %`;
 }
 
+/** `lost data at 0:01:11.720: …`. */
 export function describeViolation({ rule, cause, atUs }: RunState['violations'][number]): string {
-  return `${rule} violated at ${clockMs(atUs)}: ${oneLine(cause)}`;
+  const sentence = abridged(plainSentence(cause), VIOLATION_CHARS);
+  return `${describeHarm(harmOf({ rule }))} at ${clockMs(atUs)}: ${sentence}`;
 }

@@ -1,5 +1,6 @@
 import type { EarlyEndReason, RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunState } from '../phases/input-and-result.ts';
+import type { RunActivity } from '../run/progress.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
 import type { NodeRunRequest } from '../run/run.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
@@ -39,6 +40,7 @@ export interface TaskProgress {
 export interface RunSoFar extends Pick<RunState, 'phase' | 'breaches' | 'violations'> {
   /** Planned length of the safety phase. */
   readonly runTimeUs: number;
+  readonly activity: RunActivity;
   /** The latest step of the comparison with a base, which follows the checks and takes minutes. */
   readonly comparing?: string;
 }

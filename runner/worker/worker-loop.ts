@@ -4,7 +4,7 @@ import { loadExtension } from '../../extensions.ts';
 import { Interrupted } from '../phases/interrupted.ts';
 import { optimiseLate } from '../run/compiler.ts';
 import type { KeptCluster } from '../run/open-run.ts';
-import { type Progress, SILENT } from '../run/progress.ts';
+import { activityOf, type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
 import { type NodeRunRequest, run } from '../run/run.ts';
 import { trial } from '../run/trial.ts';
@@ -118,7 +118,7 @@ function progressToParent(): Progress {
       sent = { ms, violations: violations.length };
       const runTimeUs = Math.max(1, safety.untilUs - safety.fromUs);
       const reached = Math.min(1, (nowUs - safety.fromUs) / runTimeUs);
-      run = { phase, runTimeUs, breaches: state.breaches, violations };
+      run = { phase, runTimeUs, breaches: state.breaches, violations, activity: activityOf(state) };
       process.send?.({ reached, run } satisfies FromWorker);
     },
     comparing(step) {

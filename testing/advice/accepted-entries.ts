@@ -11,7 +11,7 @@ import { reportInMemory } from '../runs/failure-in-memory.ts';
 
 /** The lines that an output tells its reader to append; empty if it offers none. */
 export function adviceIn(output: string): string {
-  return /(?<=^To accept .*:\n).*\n(?: {2}- .*(?:\n|$))+/m.exec(output)?.[0] ?? '';
+  return /^expected-findings:\n(?: {2}- .*(?:\n|$))+/m.exec(output)?.[0] ?? '';
 }
 
 /** The reports of a run, and of its repetitions with all advice so far, until it offers no more. */
@@ -25,7 +25,7 @@ export async function followAdvice(options: RunOptions): Promise<RunReport[]> {
       ...(expectedFindings && { expectedFindings }),
     });
     reports.push(report);
-    const advice = adviceIn(renderText(report, { colour: false, columns: 40 }));
+    const advice = adviceIn(renderText(report, { colour: false, columns: 40, verbose: true }));
     if (advice === '' || config.includes(advice)) return reports;
     config += advice;
   }

@@ -73,7 +73,9 @@ test('a defect that the base shows under another quota is inherited', async () =
   expect((await labelOf(always(), base))?.label).toMatchObject({
     name: 'inherited',
     fails: false,
-    reason: expect.stringMatching(/0 of 8 on the base, which fails under a quota of 1.0 KiB/),
+    reason: expect.stringMatching(
+      /0 of 8 on the base; the base fails too, under a quota of 1.0 KiB/,
+    ),
   });
 });
 

@@ -167,7 +167,7 @@ class ScriptTest {
     const bytes = await otherQuotaOnBase(this.finding, work);
     if (bytes === undefined) return undefined;
     const { label, ...finding } = this.result();
-    const reason = `${label.reason}, which fails under a quota of ${formatSize(bytes)} instead`;
+    const reason = `${label.reason}; the base fails too, under a quota of ${formatSize(bytes)}`;
     return { ...finding, label: { ...label, name: 'inherited', fails: false, reason } };
   }
 

@@ -68,7 +68,7 @@ test(
     const rows = rowsOfSoak(report)
       .flatMap(({ lines }) => lines)
       .join('\n');
-    expect(rows).toMatch(/^a crash or panic that is inherited in seed 1/m);
+    expect(rows).toMatch(/^a crash or panic in both builds in seed 1/m);
     expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);
     const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
     expect(label).toMatchObject({ name: 'inherited', fails: false });

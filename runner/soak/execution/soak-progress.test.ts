@@ -38,11 +38,17 @@ function fewSeeds(progress: SoakProgress): void {
   vi.advanceTimersByTime(10_000);
 }
 
+const ACTIVITY = {
+  ...{ version: 'v8.5.0', position: '50 %', findings: 0, faults: ['kill tikv-1'] },
+  ...{ transfers: 900, operations: 950, breaches: 10, panics: 0 },
+};
+
 function longSeed(progress: SoakProgress): void {
   const hourUs = 3_600_000_000;
   const state = describeSeed('2', 0.5, {
     phase: 'safety',
     runTimeUs: 6 * hourUs,
+    activity: ACTIVITY,
     breaches: { spilled: 7, cancelled: 2, panicked: 1, interrupted: 0, completed: 0 },
     violations: [{ rule: 'quota.no-panic', cause: 'a session panicked', atUs: 3 * hourUs }],
   });
@@ -55,9 +61,7 @@ function longSeed(progress: SoakProgress): void {
 
 describe('the progress of a soak', () => {
   test('without a terminal is a periodic plain line with the seeds done and the time left', () => {
-    expect(printed(false, fewSeeds)).toEqual([
-      'seeds 3/10 · 3 valid · 4 min 30 s tested · 2 running · 1 min 45 s left\n',
-    ]);
+    expect(printed(false, fewSeeds)).toEqual(['3/10 seeds · 1 min 45 s left · 2 running\n']);
   });
 
   test('shows the step of a seed that is being compared with a base', () => {
@@ -66,10 +70,10 @@ describe('the progress of a soak', () => {
     const run = { phase: 'liveness', runTimeUs: 1, breaches, violations: [], comparing } as const;
     const lines = printed(false, (progress) => {
       progress.started('2');
-      progress.reached(describeSeed('2', 1, run));
+      progress.reached(describeSeed('2', 1, { ...run, activity: ACTIVITY }));
       vi.advanceTimersByTime(30_000);
     });
-    expect(lines.join('')).toContain(`  seed 2 · ${comparing} · `);
+    expect(lines.join('')).toContain(`  seed 2 · v8.5.0 ${comparing}`);
   });
 
   test('on a terminal is one line that is updated in place and cleared at the end', () => {
@@ -80,14 +84,16 @@ describe('the progress of a soak', () => {
     expect(lines.at(-1)).toBe('\r\u001b[2K');
   });
 
-  test('reports a failure immediately, with the command that reproduces it', () => {
+  test('tells a failure at once and only once, with a command if its run was not saved', () => {
+    const failed = { outcome: 'invalid', check: 'ledger.acked-present', cause: 'a\nb' } as const;
     const lines = printed(false, (progress) => {
-      progress.started('7');
-      progress.ended('7', sampleResult('7', { outcome: 'invalid', check: 'x', cause: 'one\ntwo' }));
+      for (const seed of ['7', '8'])
+        progress.ended(seed, sampleResult(seed, { ...failed, signature: failed.check }));
     });
     expect(lines).toEqual([
-      'seed 7 invalid: x: one two\n',
+      '✗ seed 7: lost data: a b\n',
       '  run it again: npx wavetank run ledger --seed=7\n',
+      '✗ seed 8: lost data, as in seed 7\n',
     ]);
   });
 
@@ -104,24 +110,24 @@ describe('the progress of a soak', () => {
 
   test('uses the time limit if that comes before the last seed', () => {
     const [line] = printed(false, fewSeeds, 60_000);
-    expect(line).toMatch(/ · 30 s left\n$/);
+    expect(line).toMatch(/ · 30 s left · /);
   });
 
   test('says that it is finishing once its time is up', () => {
-    expect(printed(false, fewSeeds, 20_000)[0]).toMatch(/ · finishing\n$/);
+    expect(printed(false, fewSeeds, 20_000)[0]).toMatch(/ · finishing · /);
   });
 
-  test('shows how far a long seed has come, and each violation once, when it happens', () => {
+  test('shows how far a long seed has come, and its first violation once, when it happens', () => {
     expect(printed(false, longSeed).join('')).toBe(
-      '✗ seed 2: quota.no-panic violated at 3:00:00.000: a session panicked\n' +
-        'seeds 1/10 · 1 valid · 1 min 30 s tested · 1 running · time left unknown\n' +
-        '  seed 2 · 3:00:00 of 6:00:00 50 % · ✗ invalid · 7 spilled, 2 cancelled, 1 panic\n',
+      '✗ seed 2: a crash or panic at 3:00:00.000: a session panicked\n' +
+        '1/10 seeds · time left unknown · 1 running\n' +
+        '  seed 2 · v8.5.0 50 % · ✗ invalid · 900 transfers · 10 breaches · kill tikv-1\n',
     );
   });
 
   test('calls no seed invalid before its comparison with a base', () => {
     const text = printed(false, longSeed, undefined, true).join('');
-    expect(text).toContain('to compare with the base: seed 2: quota.no-panic violated');
+    expect(text).toContain('to compare with the base: seed 2: a crash or panic');
     expect(text).not.toContain('✗');
   });
 
@@ -131,7 +137,7 @@ describe('the progress of a soak', () => {
 
   test('says so while the remaining time is unknown', () => {
     const [line] = printed(false, () => vi.advanceTimersByTime(30_000));
-    expect(line).toMatch(/^seeds 1\/10 · 1 valid · .* · 0 running · time left unknown\n$/);
+    expect(line).toBe('1/10 seeds · time left unknown · 0 running\n');
   });
 
   test('leaves no timer behind', () => {

@@ -1,13 +1,24 @@
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
+import { harmsOfRun } from '../../../reports/failures/of-run.ts';
+import { plainSentence } from '../../../reports/failures/tell.ts';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
-import type { RunningSeed } from '../../../reports/model/soak-page.ts';
-import { oneLine } from '../../../reports/terminal/terminal.ts';
+import { abridged } from '../../../reports/terminal/abridge.ts';
 import { wrap } from '../../../reports/terminal/wrap.ts';
-import { ERASE_LINE, type ProgressStream, replaceable, violationMark } from '../../run/progress.ts';
+import { signed } from '../../../reports/wording/wording.ts';
+import { describeHarm } from '../../../rules/harm.ts';
+import { partsOfRun, violationMark } from '../../run/progress.ts';
+import {
+  ERASE_LINE,
+  type ProgressPart,
+  type ProgressStream,
+  partsOfWork,
+  progressLine,
+  widthOf,
+} from '../../run/progress-line.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
 import type { SoakSummary } from '../summary/soak-summary.ts';
-import { describeSeed } from './running-seeds.ts';
+import { describeSeed, type WatchedSeed } from './running-seeds.ts';
 
 /** Update interval on a terminal; wall ms. */
 const TERMINAL_MS = 500;
@@ -19,17 +30,18 @@ const LONG_MS = 5000;
 const SEED_LINES = 12;
 /** With `--for`, this many seeds are only a supply, so their number is not shown. */
 const SEEDS_ENDLESS = 100_000;
+const SENTENCE_CHARS = 120;
 const ERASE_LINE_ABOVE = '\u001b[A\u001b[2K';
 
-type EarlierSeeds = Pick<SoakSummary, 'outcomes' | 'unfinished' | 'simulatedSeconds'>;
+type EarlierSeeds = Pick<SoakSummary, 'outcomes' | 'unfinished'>;
 
 /** Shows the progress of a soak: redrawn lines on a terminal, plain lines elsewhere. */
 export interface SoakProgress {
   /** `left` seeds will be run; `before` has the totals of earlier sessions. */
   begin(before: EarlierSeeds, left: number): void;
   started(seed: string): void;
-  /** Prints a new violation of a long seed at once. */
-  reached(state: RunningSeed): void;
+  /** Prints the first violation of a long seed at once. */
+  reached(state: WatchedSeed): void;
   /** `result` is undefined if the seed was interrupted. */
   ended(seed: string, result: SeedResult | undefined): void;
   /** Prints a separate line. */
@@ -63,9 +75,8 @@ export function soakProgressOn(
 
 interface Watched {
   readonly startedMs: number;
-  state: RunningSeed;
-  /** Violations that have been printed. */
-  printed: number;
+  state: WatchedSeed;
+  hasPrintedViolation: boolean;
 }
 
 class Lines implements SoakProgress {
@@ -77,7 +88,11 @@ class Lines implements SoakProgress {
   private readonly running = new Map<string, Watched>();
   /** Lines on the terminal that the next output replaces. */
   private drawn = 0;
-  private simulatedSeconds = 0;
+  /** Of the seeds that have finished in this session. */
+  private readonly work = { transfers: 0, operations: 0, breaches: 0, panics: 0 };
+  private readonly versions = new Set<string>();
+  /** By failure. */
+  private readonly firstSeeds = new Map<string, string>();
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -95,24 +110,27 @@ class Lines implements SoakProgress {
     for (const name of OUTCOMES) this.outcomes.set(name, before.outcomes[name]);
     // The valid seeds that were cut short are among those that are left.
     this.outcomes.set('valid', before.outcomes.valid - before.unfinished);
-    this.simulatedSeconds = before.simulatedSeconds;
     this.timer = setInterval(() => this.show(), this.terminal ? TERMINAL_MS : PLAIN_MS);
     this.timer.unref();
   }
 
   started(seed: string): void {
-    this.running.set(seed, { startedMs: this.now(), state: describeSeed(seed), printed: 0 });
+    this.running.set(seed, {
+      startedMs: this.now(),
+      state: describeSeed(seed),
+      hasPrintedViolation: false,
+    });
   }
 
-  reached(state: RunningSeed): void {
+  reached(state: WatchedSeed): void {
     const watched = this.running.get(state.seed);
     if (watched === undefined) return;
     watched.state = state;
     // A short seed reports its failure in a moment anyway.
-    if (!this.isLong(watched)) return;
-    for (const violation of state.violations.slice(watched.printed))
-      this.say(`${violationMark(this.hasBase)} seed ${state.seed}: ${violation}`);
-    watched.printed = state.violations.length;
+    const [first] = state.violations;
+    if (first === undefined || watched.hasPrintedViolation || !this.isLong(watched)) return;
+    watched.hasPrintedViolation = true;
+    this.sayWrapped(`${violationMark(this.hasBase)} seed ${state.seed}: ${first}`);
   }
 
   ended(seed: string, result: SeedResult | undefined): void {
@@ -129,10 +147,22 @@ class Lines implements SoakProgress {
     this.stream.write(`${this.erased()}${this.terminal && columns ? wrap(text, columns) : text}\n`);
   }
 
-  private sayFailure({ seed, outcome, check, cause, command }: SeedResult): void {
-    this.say(`seed ${seed} ${outcome}: ${oneLine(`${check}: ${cause}`)}`);
-    // A command stays one line, so that it can be copied.
-    this.stream.write(`  run it again: ${command}\n`);
+  private sayWrapped(text: string): void {
+    this.stream.write(`${this.erased()}${wrap(text, widthOf(this.stream))}\n`);
+  }
+
+  /** Only the first seed of a failure has its sentence. */
+  private sayFailure(result: SeedResult): void {
+    const { seed, verdict, outcome, signature = '', violations = [], runDir, command } = result;
+    const worst = harmsOfRun(violations).find(({ isExpected }) => !isExpected);
+    const what = `${signed(verdict, `seed ${seed}`)}: ${worst ? describeHarm(worst.harm) : outcome}`;
+    const key = `${signature} ${worst?.rule}`;
+    const earlier = this.firstSeeds.get(key);
+    if (signature !== '' && earlier === undefined) this.firstSeeds.set(key, seed);
+    const sentence = abridged(plainSentence(worst?.cause ?? result.cause), SENTENCE_CHARS);
+    this.sayWrapped(earlier ? `${what}, as in seed ${earlier}` : `${what}: ${sentence}`);
+    // A saved run can be replayed by its seed. A command stays one line, so that it can be copied.
+    if (runDir === '' && earlier === undefined) this.stream.write(`  run it again: ${command}\n`);
   }
 
   done(): void {
@@ -147,9 +177,15 @@ class Lines implements SoakProgress {
     return this.terminal ? ERASE_LINE + ERASE_LINE_ABOVE.repeat(above) : '';
   }
 
-  private add({ outcome, simulatedSeconds }: SeedResult): void {
+  private add({ outcome, coverage, target }: SeedResult): void {
+    const { work } = this;
     this.outcomes.set(outcome, (this.outcomes.get(outcome) ?? 0) + 1);
-    this.simulatedSeconds += simulatedSeconds;
+    work.transfers += coverage?.transfers ?? 0;
+    work.operations += coverage?.operations ?? 0;
+    work.breaches += coverage?.breaches.total ?? 0;
+    work.panics += coverage?.breaches.panicked ?? 0;
+    const [version] = target?.match(/\bv?\d+\.\d[^\s,]*/) ?? [];
+    if (version !== undefined) this.versions.add(version);
   }
 
   private isLong({ startedMs }: Watched): boolean {
@@ -159,36 +195,29 @@ class Lines implements SoakProgress {
   private show(): void {
     const long = [...this.running.values()].filter((watched) => this.isLong(watched));
     // Queued seeds and their remote workers report nothing.
-    const seeds = long
-      .filter(({ state }) => state.breaches !== '')
-      .map(({ state }) => partsOf(state, this.hasBase));
-    if (!this.terminal) {
-      this.stream.write(
-        [this.describe(), ...seeds].map((parts) => `${parts.join(' · ')}\n`).join(''),
-      );
-      return;
-    }
-    const lines = [this.describe(), ...seeds.slice(0, SEED_LINES)];
-    this.stream.write(
-      this.erased() + lines.map((parts) => replaceable(parts, this.stream)).join('\n'),
-    );
+    const seeds = long.flatMap(({ state: { seed, activity, violations } }) => {
+      const isInvalid = violations.length > 0 && !this.hasBase;
+      return activity ? [[`  seed ${seed}`, ...partsOfRun(activity, isInvalid, false)]] : [];
+    });
+    const shown = [this.describe(), ...(this.terminal ? seeds.slice(0, SEED_LINES) : seeds)];
+    const lines = shown.map((parts) => progressLine(parts, this.stream));
+    this.stream.write(this.erased() + lines.join(this.terminal ? '\n' : ''));
     this.drawn = lines.length;
   }
 
-  private describe(): string[] {
+  private describe(): ProgressPart[] {
     const counts = OUTCOMES.map((name) => ({ name, n: this.outcomes.get(name) ?? 0 }));
     const done = counts.reduce((sum, { n }) => sum + n, 0);
     const all = done - this.finishedNow + this.left;
     const isEndless = Number.isFinite(this.forMs) && all >= SEEDS_ENDLESS;
+    const failed = counts.filter(({ name, n }) => name !== 'valid' && n > 0);
     return [
-      isEndless ? `${counted(done, 'seed')} finished` : `seeds ${count(done)}/${count(all)}`,
-      counts
-        .filter(({ n }) => n > 0)
-        .map(({ name, n }) => `${count(n)} ${name}`)
-        .join(', ') || 'no result yet',
-      ...(this.simulatedSeconds > 0 ? [`${span(this.simulatedSeconds * 1e6)} tested`] : []),
-      `${this.running.size} running`,
+      isEndless ? counted(done, 'seed') : `${count(done)}/${counted(all, 'seed')}`,
       this.remaining(),
+      failed.length > 0 && failed.map(({ name, n }) => `${count(n)} ${name}`).join(', '),
+      ...partsOfWork(this.work),
+      this.versions.size > 0 && [...this.versions].sort().join(', '),
+      `${this.running.size} running`,
     ];
   }
 
@@ -200,12 +229,4 @@ class Lines implements SoakProgress {
     if (!Number.isFinite(leftMs)) return 'time left unknown';
     return leftMs < 1000 ? 'finishing' : `${span(Math.round(leftMs / 1000) * 1e6)} left`;
   }
-}
-
-function partsOf(
-  { seed, position, breaches, violations }: RunningSeed,
-  hasBase: boolean,
-): string[] {
-  const isInvalid = violations.length > 0 && !hasBase;
-  return [`  seed ${seed}`, position, ...(isInvalid ? ['✗ invalid'] : []), breaches];
 }

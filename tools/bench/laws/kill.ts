@@ -43,6 +43,6 @@ export async function tryKill(project: Project, findings: Findings): Promise<voi
   const convicts = checked === 'invalid' && !isViolated;
   findings.require(4, !convicts, `the history of ${run} is invalid, and its replay ${verdict}`);
   const rules = (summary?.violations ?? []).map(({ rule }) => rule).join(' ');
-  const isLost = / violated at /.test(stderr) && verdict !== 'invalid';
+  const isLost = /^✗ .* at \d+:\d\d:/m.test(stderr) && verdict !== 'invalid';
   findings.require(2, !isLost, `${run} had printed a violation, and now has only ${rules}`);
 }
