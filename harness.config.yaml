@@ -1,51 +1,74 @@
-# Settings of `wavetank run`. A flag overrides a line in this file, which overrides the default.
-# Every uncommented line states its default and may be removed.
-# Errors are reported with file, line, column and the expected value.
+# What Wavetank tests. `wavetank soak` runs every scenario, and `wavetank run --scenario <name>`
+# makes one run of one. A flag overrides this file.
 
-case: ledger            # see: wavetank list cases
-run-time: 1h2m          # duration of the phase with faults, in virtual time
-preset: oom             # oom: scale model of TiDB issue 32624; hot: few accounts, no pacing
-target: sim             # the simulated cluster; local: real PD, TiKV and TiDB
-out: store              # the results folder
+# A key at the top applies to every run, and a scenario can replace it. These are the most common
+# ones; `wavetank run --help-all` lists all.
+#
+# nemesis: [random_kill, partition_one]  # see: wavetank list nemeses
+# cluster:
+#   tikv: 3
+#   tidb-version: v8.5.0                 # see: wavetank list versions
+# memory:
+#   quota: 16MB                          # tidb_mem_quota_query
+#   oom-action: cancel                   # or log
 
-# Faults to inject, in turn; see: wavetank list nemeses
-# nemesis: [random_kill, partition_one]  # default: mix for a simulated or local ledger, otherwise random_kill
-nemesis-mode: round-robin  # or overlap: all nemeses run concurrently
+scenarios:
+  # The command of TiDB issue 32624. It is unknown unless a query spills and another is cancelled.
+  issue-32624:
+    case: ledger
+    run-time: 6h
+    cluster: { tikv: 4 }
+    nemesis:
+      - random_kill
+      - kill_tikv_1node_5min
+      - shuffle-leader-scheduler
+      - shuffle-region-scheduler
+      - random-merge-scheduler
+      - subcritical_skews
+    require: [spill, cancel]  # see: wavetank list situations
+    for: 7m                   # wall time
+    max-unknown: 5%
 
-cluster:
-  tidb: 2
-  tikv: 3
-  pd: 3
-  tidb-version: v8.5.0  # see: wavetank list versions
-  # scale: 1/64         # scale of data, memory and quotas: 1/N, N a power of two; default 1/64 for oom, 1 for hot
+  # Each seed chooses its own faults, and the age of its table.
+  long-ledger:
+    case: ledger
+    run-time: 6h
+    require: [spill, cancel]
+    for: 12m
+    max-unknown: 5%  # outages can leave 15 minutes without a verification
 
-# Memory control uses the defaults of the TiDB version. To override them:
-memory:
-  # quota: 16MB             # tidb_mem_quota_query
-  # oom-action: cancel      # or log
-  # rate-limit-action: off  # on: throttle table readers first
-  # executor-concurrency: 5
-  # tmp-storage: on         # let operators spill to disk
-  # tmp-storage-quota: 64MB # disk limit for all spills of a node
-  # server-limit: 80%       # tidb_server_memory_limit: a percentage, a size, or 0 for no limit
-  # on-panic: continue      # or finish: heal and check as soon as a session has panicked
+  # Each seed chooses a case, a cluster and faults for a short run.
+  all-cases:
+    case: all
+    for: 8m
+    max-unknown: 0.1%
 
-# Each run gets a random seed, which is printed. To repeat a run, set its seed:
-# seed: 7
+  # A small ledger, whose verification outgrows its quota within minutes.
+  small-ledger:
+    case: ledger
+    run-time: 15m
+    nemesis: mix
+    cluster: { scale: 1/1024 }
+    ledger: { accounts: 1500, transfers-per-second: 4, age: 30s }
 
-# The ledger case takes its options from the preset. To override them:
-ledger:
-  # accounts: 20000       # exact number, not scaled
-  # age: 5h               # start with the table that so many hours of transfers leave
-  # concurrency: 200      # clients that run transfers
-  # interval: 2s          # pause between two verifications
-  # txn-mode: pessimistic # or optimistic, mixed
-  # memory-mix: sort=1,join=2,aggregate=3,distinct=1  # adds three readers; weights of their queries
-  # quota-probe: on       # exceed a session quota on purpose; off by default before TiDB v7.6
-  # primary-key: nonclustered  # or clustered; default lets the TiDB version decide
-  # verify-from: leader   # or follower, leader-and-follower, stale (any replica, 5 s behind)
+  # The version of that issue must panic, which shows that a panic would be noticed.
+  known-panic:
+    case: ledger
+    run-time: 1m
+    nemesis: none
+    cluster: { tidb-version: v5.5.0-nightly }
+    memory: { known-panic: expect }
+    ledger: { quota-probe: on }
+    require: [panic]
 
-# Other cases have other options; see: wavetank run --help-all
+  # New seeds hide most changes of a figure. For the trend, this run is the same every night.
+  reference:
+    case: ledger
+    seed: 2
+    run-time: 2h
+    nemesis: [short_kill_tikv_1node, short_kill_pd_leader]
+    cluster: { scale: 1/256 }
+    ledger: { interval: 2m, quota-probe: off }
 
 # Failures that are shown, but do not fail a run. Append the lines that a failed run prints:
 expected-findings:

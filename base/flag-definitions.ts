@@ -139,6 +139,7 @@ export type FlagDefinition =
   | ['run-time', 'text', 'soak' | 'soak merge']
   | ['scale', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'reproduce'
       | 'preflight' | 'serve']
+  | ['scenario', 'text', 'run' | 'soak' | 'soak merge' | 'plan']
   | ['search', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['seed', 'text', 'run' | 'plan' | 'reproduce' | 'preflight' | 'serve']

@@ -189,3 +189,6 @@ function kindOf<Options extends TransactionOptions>(workload: Workload<Options>)
       new TransactionCase(workload, { ...defaults(request), ...request.caseOverrides }),
   };
 }
+
+/** In place of a case, this name lets each seed of a soak take the next one. */
+export const ALL_CASES = 'all';

@@ -93,7 +93,6 @@ export interface ExtensionPoints {
     openQueue(
       url: string,
       record: SoakRecord,
-      forMs: number | undefined,
       say: (text: string) => void,
     ): Promise<{ readonly runner: SeedRunner; readonly jobs: number }>;
   };

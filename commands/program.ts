@@ -45,6 +45,7 @@ export function buildProgram(
   const tied = new Option('--tied', 'stop when standard input closes').hideHelp();
   withVerbose(withOutput(withYes(withSettings(withRunLength(add('run [case]'))))))
     .description('run a case under faults and check its history')
+    .option('--scenario <name>', 'take the settings of this scenario of the configuration file')
     .option('--plan <file>', 'inject the faults of this plan file')
     .option(
       '--jobs <n>',
@@ -57,6 +58,7 @@ export function buildProgram(
     .description('merge the shards of a soak into one result');
   withSettings(add('plan [case]'))
     .description('print the fault plan of a run without running it')
+    .option('--scenario <name>', 'take the settings of this scenario of the configuration file')
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
   withReportOptions(add('report [run] [other]'));

@@ -1,9 +1,7 @@
-# Soaks the simulated cluster every night: 10 min of short runs, then 20 min of six-hour ledgers.
-# This tests Wavetank's model and your configuration, not a TiDB build.
-# It fits GitHub's free plan for private repositories, 2,000 minutes a month and 500 MB of
-# artifacts: it takes about 1,050 minutes, at most 1,922, and keeps 7 artifacts of up to 60 MB.
-# In a public repository, GitHub disables the schedule after 60 days without activity.
-# The settings in harness.config.yaml apply, except those that each seed generates.
+# Runs the scenarios of harness.config.yaml every night, on Wavetank's model of TiDB, not a build.
+# If you give the scenarios more time, raise both values of timeout-minutes.
+# GitHub runs a schedule only on the default branch. It is off in a new fork, and in a public
+# repository after 60 days without activity.
 name: wavetank nightly
 on:
   schedule:
@@ -11,15 +9,9 @@ on:
   workflow_dispatch:
     inputs:
       seeds:
-        description: seeds, such as 7 or 1..1000 (empty for new ones)
+        description: seeds, such as 1..1000 (empty for new ones)
       for:
-        description: wall time of the long ledger runs
-        type: choice
-        options:
-          - 20m
-          - 1h
-          - 3h
-        default: 20m
+        description: wall time of the soak, such as 2h (empty for that of the scenarios)
 permissions:
   contents: read
 concurrency:
@@ -31,7 +23,7 @@ defaults:
 jobs:
   soak:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ inputs.for && 220 || 60 }}
+    timeout-minutes: ${{ inputs.for && 360 || 50 }}
     outputs:
       title: ${{ steps.summary.outputs.title }}
       body: ${{ steps.summary.outputs.body }}
@@ -40,10 +32,6 @@ jobs:
       checks: write
     env:
       NIGHT: ${{ github.run_number }}
-      SEEDS: ${{ inputs.seeds || format('{0}000000..{0}899999', github.run_number) }}
-      LEDGER_SEEDS: ${{ inputs.seeds || format('{0}900000..{0}999999', github.run_number) }}
-      SHORT_FOR: 10m
-      LEDGER_FOR: ${{ inputs.for || '20m' }}
       HISTORY: |
         store/soak/*/soak.json
         store/soak/*/summary.*
@@ -69,29 +57,16 @@ jobs:
         id: history
         run: >-
           npx --no -- wavetank report --prune 14d --out store
-      - name: short runs
-        id: short
-        timeout-minutes: 23
+      # On a laptop or in another CI, "wavetank soak" runs the same night.
+      - name: soak
+        id: soak
+        timeout-minutes: ${{ inputs.for && 358 || 48 }}
+        env:
+          SEEDS: ${{ inputs.seeds || format('{0}000000..', github.run_number) }}
+          SOAK_FOR: ${{ inputs.for }}
         run: >-
-          npx --no -- wavetank soak --seeds "$SEEDS" --for "$SHORT_FOR" --max-unknown 0.1% --night
-          --out store --folder "store/soak/short-$NIGHT"
-      # New seeds hide most changes of a figure. For the trend, this run is the same every night.
-      - name: reference run
-        id: reference
-        if: ${{ !cancelled() && steps.short.outcome != 'skipped' }}
-        timeout-minutes: 3
-        run: >-
-          npx --no -- wavetank soak ledger --run-time 2h --seeds 2 --scale 1/256 --interval 2m
-          --nemesis short_kill_tikv_1node,short_kill_pd_leader --quota-probe off --no-shrink --night
-          --out store --folder "store/soak/reference-$NIGHT"
-      # A seed is unknown if outages leave 15 minutes without a verification.
-      - name: long ledger runs
-        id: ledger
-        if: ${{ !cancelled() && steps.short.outcome != 'skipped' }}
-        timeout-minutes: ${{ inputs.for && 193 || 33 }}
-        run: >-
-          npx --no -- wavetank soak ledger --run-time 6h --seeds "$LEDGER_SEEDS" --for "$LEDGER_FOR"
-          --max-unknown 5% --night --out store --folder "store/soak/ledger-$NIGHT"
+          npx --no -- wavetank soak --seeds "$SEEDS" ${SOAK_FOR:+"--for=$SOAK_FOR"} --night --out
+          store --folder store/soak/night-"$NIGHT"
       - name: limit the size of the artifact
         id: limit-artifact
         if: always() && steps.history.outcome != 'skipped'
@@ -110,7 +85,7 @@ jobs:
         if: ${{ !cancelled() }}
         with:
           check_name: wavetank seeds
-          report_paths: store/soak/*-${{ github.run_number }}/junit.xml
+          report_paths: store/soak/night-${{ github.run_number }}/junit.xml
           job_summary: false
       - name: summarise the night
         id: summary
@@ -142,8 +117,10 @@ jobs:
 
         Details and reports: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
     steps:
+      # This fails in a repository without issues, which must not fail a healthy night.
       - name: find the open issue
         id: open
+        continue-on-error: ${{ needs.soak.result == 'success' }}
         run: >-
           gh issue list --search '"nightly Wavetank soak failed" in:title' --json number --jq
           '"issue=\(.[0].number // "")"' >> "$GITHUB_OUTPUT"

@@ -52,7 +52,7 @@ jobs:
           NAME: shard-${{ matrix.shard }}
           TIME: ${{ inputs.for || '4h' }}
         run: >-
-          npx wavetank soak --seeds "$SEEDS" --shard "$SHARD"
+          npx wavetank soak --no-config --seeds "$SEEDS" --shard "$SHARD"
           --for "$TIME" --check-determinism --max-unknown "$MAX_UNKNOWN"
           --folder "store/soak/$NAME"
       # The results log, the summary, and the runs that did not pass.

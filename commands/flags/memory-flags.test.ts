@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatByteSize } from '../../base/size.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
-import { parseConfig } from '../../runner/settings/config.ts';
+import { parseConfig } from '../../runner/scenarios/config.ts';
 import { resolveOptions, systemVariables } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { parseBytes } from '../../runner/settings/scalar.ts';

@@ -56,7 +56,7 @@ export async function withOrigin(
   // An error of the target is about its servers, and a resumed soak has its saved settings.
   if (name === undefined || name === 'target' || resume || camelCased(flag) in flags) return error;
   if (file === false || !isThere(file)) return error;
-  const { atSetting } = await import('../../runner/settings/config.ts');
+  const { atSetting } = await import('../../runner/scenarios/config.ts');
   const located = atSetting(file, readText('--config', file), name, problem);
   return located === undefined ? error : new UsageError(located);
 }

@@ -1,6 +1,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, inject, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
 import { causesOf } from '../../reports/store-index/causes.ts';
 import { nightGrid } from '../../reports/store-index/night-grid.ts';
@@ -11,8 +12,22 @@ import { WORKFLOW } from '../../testing/commands/workflow-steps.ts';
 
 const HEALTHY = readFileSync(join(packageRoot(), 'examples/tickets.mjs'), 'utf8');
 const DEFECTIVE = HEALTHY.replace(' FOR UPDATE', '');
-const SHORT = '--run-time 1s --nemesis none --concurrency 4 --txn-mode pessimistic --no-shrink';
+const SCENARIOS = ['our-changing', 'our-stable', 'long-ledger', 'all-cases', 'known-panic'];
 const SUBJECT = 'nightly Wavetank soak failed';
+
+/** Gives each scenario of `init` one short seed. The cases of the project get their races. */
+function shortened(config: string): string {
+  const file = parse(config);
+  const racing = { nemesis: 'none', ledger: { concurrency: 4, 'txn-mode': 'pessimistic' } };
+  for (const [name, { case: tested }] of Object.entries<{ case: string }>(file.scenarios)) {
+    if (name === 'known-panic') continue;
+    const load = name.startsWith('our-')
+      ? racing
+      : { nemesis: 'none', cluster: { scale: '1/1024' } };
+    file.scenarios[name] = { case: tested, 'run-time': '1s', runs: 1, ...load };
+  }
+  return stringify(file);
+}
 
 /** A project with two cases, which has done what `init` lists. Its soaks take seconds. */
 async function project(): Promise<ActRepository> {
@@ -25,8 +40,9 @@ async function project(): Promise<ActRepository> {
   await repository.run('git', 'init');
   await repository.run('npm', 'install', '--save-dev', './wavetank.tgz');
   await repository.run('npx', 'wavetank', 'init');
-  const workflow = readFileSync(file(WORKFLOW), 'utf8');
-  writeFileSync(file(WORKFLOW), workflow.replaceAll('--seeds', `${SHORT} --seeds`));
+  const [config, workflow] = [file('harness.config.yaml'), file(WORKFLOW)];
+  writeFileSync(config, shortened(readFileSync(config, 'utf8')));
+  writeFileSync(workflow, readFileSync(workflow, 'utf8').replace('--seeds', '--no-shrink --seeds'));
   return repository;
 }
 
@@ -38,12 +54,17 @@ interface Night extends WorkflowRun {
 async function nightOf(repository: ActRepository, code: string, seed: number): Promise<Night> {
   writeFileSync(join(repository.checkout, 'changing.mjs'), code);
   const commit = await repository.commit(`Change the case before night ${seed}`);
-  const run = await repository.night({ SEEDS: `${seed}` });
+  const run = await repository.night({});
   const hasDefect = code === DEFECTIVE;
   expect([run.hasPassed, run.failedSteps], run.log).toEqual(
-    hasDefect ? [false, ['./changing.mjs']] : [true, []],
+    hasDefect ? [false, ['soak']] : [true, []],
   );
-  expect(run.summary).toMatch(/case-stable-\d.*: 1 valid, 0 invalid/);
+  const verdicts = [...run.summary.matchAll(/^\| (.) \| \*\*([\w-]+)\*\*/gm)];
+  const failed = verdicts
+    .filter(([, sign]) => sign !== '✓')
+    .map(([, sign, name]) => `${sign} ${name}`);
+  expect(failed).toEqual(hasDefect ? ['✗ our-changing'] : []);
+  expect(verdicts.map(([, , name]) => name)).toEqual(expect.arrayContaining(SCENARIOS));
   expect(run.summary).toContain(`gh run download ${seed} --name wavetank`);
   return { ...run, name: `[\\d-]{10} \\(commit ${commit.slice(0, 8)}\\)` };
 }
@@ -67,13 +88,13 @@ test('under act, five nights call a defect new, then known, then not seen', asyn
   expect(second.issueTitle).toBeUndefined();
 
   const third = await nightOf(repository, DEFECTIVE, 3);
-  expect(third.issueTitle).toBe(`A wrong answer in seed 3: the ${SUBJECT} (1 new, 0 known)`);
+  expect(third.issueTitle).toBe(`A wrong answer in seed 3000000: the ${SUBJECT} (1 new, 0 known)`);
   for (const text of [third.summary, third.post])
-    expect(text).toMatch(/^### ✗ invalid: a wrong answer.*drawn twice.*\nNew; .*--seed=3 /s);
+    expect(text).toMatch(/^### ✗ invalid: a wrong answer.*drawn twice.*\nNew; .*--seed=3000000 /s);
   expect(indexOf(third).novelties).toEqual(['new']);
 
   const fourth = await nightOf(repository, DEFECTIVE, 4);
-  expect(fourth.issueTitle).toBe(`A wrong answer in seed 4: the ${SUBJECT} (0 new, 1 known)`);
+  expect(fourth.issueTitle).toBe(`A wrong answer in seed 4000000: the ${SUBJECT} (0 new, 1 known)`);
   for (const text of [fourth.summary, fourth.post, ...indexOf(fourth).novelties])
     expect(text).toMatch(new RegExp(`^known since ${third.name}`, 'im'));
 
@@ -85,4 +106,9 @@ test('under act, five nights call a defect new, then known, then not seen', asyn
     verdicts: ['valid', 'valid', 'invalid', 'invalid', 'valid'],
     novelties: [''],
   });
+  const { rows } = nightGrid(readStore(fifth.artifact));
+  const cellsOf = (name: string) =>
+    rows.find(({ job }) => job === name)?.cells.map((one) => one?.verdict);
+  expect(cellsOf('our-changing')).toEqual(['valid', 'valid', 'invalid', 'invalid', 'valid']);
+  expect(cellsOf('long-ledger')).toEqual(Array(5).fill('valid'));
 }, 900_000);

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   mkdirSync,
   mkdtempSync,
@@ -13,16 +14,21 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
 import { readConfig, resolve } from '../../runner/request/resolve.ts';
-import { parseDuration } from '../../runner/settings/duration.ts';
 import { FINAL_WAITS_US } from '../../runner/settings/final-waits.ts';
 import { AUDITED_SEED_LIMITS } from '../../runner/settings/servers-target.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { entriesOf } from '../../runner/soak/scenarios/planned.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { imitateTidb } from '../../testing/commands/workflow-steps.ts';
 import { readArguments } from '../flags/arguments.ts';
 import { ISSUE_RUN } from '../reproduce/issue-32624.ts';
 import { resolveSoak } from '../soak/resolve-soak.ts';
+
+function git(...args: readonly string[]): void {
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  execFileSync('git', [...author, ...args], { cwd: project, stdio: 'ignore' });
+}
 
 const WORKFLOW = '.github/workflows/wavetank-nightly.yml';
 
@@ -49,42 +55,43 @@ describe('wavetank init', () => {
     expect(settings).toMatchObject({ target: 'local', expectedFindings: ['known-tidb-defects'] });
     expect(settings.profile).toBeUndefined();
     expect(commandsOf(at(WORKFLOW))).toMatchObject([
-      ['soak', undefined, { target: 'local', seeds: '7000000..7000009' }],
-      ['soak', 'ledger', { target: 'local', seeds: '7900000..7900009', runTime: '3h' }],
+      ['soak', undefined, { seeds: '7000000..7000009' }],
     ]);
   });
 
-  test.each([
-    ['a scheduled night', scheduled],
-    ['the longest manual run', (limit: unknown) => Number(/\d+/.exec(String(limit)))],
-  ])('for real servers, %s has time for the checks of the last seeds', async (night, minutesOf) => {
+  test('for real servers, a night has time for the checks of the last seeds', async () => {
     await wavetankIn(project, 'init', '--target=local');
-    const { on, jobs } = parse(readFileSync(at(WORKFLOW), 'utf8'));
-    const choice = on.workflow_dispatch.inputs.for;
-    const ledgerFor = night === 'a scheduled night' ? choice.default : choice.options.at(-1);
-    const job: Job = jobs.soak;
-    const limits = job.steps.flatMap(({ 'timeout-minutes': limit }) =>
-      limit === undefined ? [] : minutesOf(limit),
-    );
-    const lastSeedUs = 1000 * AUDITED_SEED_LIMITS.leastSeedMs + FINAL_WAITS_US;
-    const [short = 0, ledger = 0] = limits;
-    const needed = (time: string): number => (Number(parseDuration(time)) + lastSeedUs) / 60e6;
-    expect(short).toBeGreaterThan(needed(jobs.soak.env.SHORT_FOR));
-    expect(ledger).toBeGreaterThan(needed(ledgerFor));
-    expect(minutesOf(job['timeout-minutes'])).toBeGreaterThan(short + ledger);
-    // GitHub ends every job after six hours.
-    expect(minutesOf(job['timeout-minutes'])).toBeLessThanOrEqual(360);
+    const { scenarios = [] } = await readConfig(at('harness.config.yaml'));
+    const lastSeedMs = AUDITED_SEED_LIMITS.leastSeedMs + FINAL_WAITS_US / 1000;
+    const neededMs = scenarios.reduce((sum, { forMs = 0 }) => sum + forMs + lastSeedMs, 0);
+    const [job] = jobsOf(at(WORKFLOW));
+    const limits = job?.steps.flatMap((step) => step['timeout-minutes'] ?? []).map(scheduled) ?? [];
+    expect(limits).toHaveLength(1);
+    expect(limits[0]).toBeGreaterThan(neededMs / 60_000);
+    expect(scheduled(job?.['timeout-minutes'])).toBeGreaterThan(Number(limits[0]));
   });
 
   test('follows the target of an existing configuration, and says what that lacks', async () => {
     writeFileSync(at('harness.config.yaml'), 'target: local');
     expect((await wavetankIn(project, 'init')).stdout).toContain('to do: add known-tidb-defects');
     expect(readFileSync(at(WORKFLOW), 'utf8')).toContain('tiup install');
+    // Without scenarios, the soak would never end by itself.
+    expect(readFileSync(at(WORKFLOW), 'utf8')).toContain("inputs.for || '30m'");
+  });
+
+  test('saves results beside a source folder that is called store', async () => {
+    mkdirSync(at('store'));
+    writeFileSync(at('store/store.go'), 'package store');
+    git('init');
+    git('add', '.');
+    expect((await wavetankIn(project, 'init')).stdout).toContain('add wavetank-results/ to');
+    expect((await readConfig(at('harness.config.yaml'))).settings.out).toBe('wavetank-results');
+    expect(readFileSync(at(WORKFLOW), 'utf8')).not.toMatch(/\bstore\b/);
   });
 
   test('without code of the project, says what the simulated night does not test', async () => {
     const { stdout } = await wavetankIn(project, 'init');
-    expect(stdout).toContain("tests Wavetank's model and your configuration, not a TiDB build.");
+    expect(stdout).toContain("tests Wavetank's model, not a TiDB build.");
     const example = join(packageRoot(), 'examples/nightly.yml');
     await expect(readFileSync(at(WORKFLOW), 'utf8')).toMatchFileSnapshot(example);
   });
@@ -104,18 +111,17 @@ describe('wavetank init', () => {
       writeFileSync(at(path), text);
     }
     const { stdout } = await wavetankIn(project, 'init');
-    expect(stdout).toContain('The night tests ./chaos/stock.mjs, ./stock.ts on the simulated');
-    expect(commandsOf(at(WORKFLOW))).toMatchObject([
-      ['soak', './chaos/stock.mjs', { folder: at('soak/case-stock-7') }],
-      ['soak', './stock.ts', { folder: at('soak/case-stock-2-7') }],
+    expect(stdout).toContain('The night tests ./chaos/stock.mjs, ./stock.ts, and ');
+    const { scenarios = [] } = await readConfig(at('harness.config.yaml'));
+    expect(scenarios.slice(0, 3)).toMatchObject([
+      { name: 'our-stock', case: './chaos/stock.mjs' },
+      { name: 'our-stock-2', case: './stock.ts', settings: { target: 'sim' } },
+      { case: 'ledger' },
     ]);
-    rmSync(at(WORKFLOW));
-    await wavetankIn(project, 'init', '--target=local');
-    expect(commandsOf(at(WORKFLOW)).slice(0, 3)).toMatchObject([
-      ['soak', './chaos/stock.mjs', { target: 'local' }],
-      ['soak', './stock.ts', { target: 'sim' }],
-      ['soak', undefined, { target: 'local' }],
-    ]);
+    writeFileSync(at('harness.config.yaml'), 'scenarios:\n  mine: { case: chaos/stock.mjs }');
+    expect((await wavetankIn(project, 'init')).stdout).toMatch(
+      /to test 1 more case, add below "scenarios:".*\n {2}our-stock:\n {4}case: .\/stock.ts\n/,
+    );
   });
 
   test('overwrites nothing, and does not write through a broken link', async () => {
@@ -152,11 +158,37 @@ describe('wavetank init in a checkout of TiDB', () => {
     expect(stdout).not.toContain('package.json');
     expect((await readConfig(at('harness.config.yaml'))).settings.expectedFindings).toBeUndefined();
     expect(commandsOf(at(PULL_REQUEST))).toMatchObject([['run', 'memory', againstBase]]);
-    expect(commandsOf(at(WORKFLOW))).toMatchObject([['soak', undefined, againstBase]]);
+    expect(commandsOf(at(WORKFLOW))).toMatchObject([
+      ['soak', undefined, { base: againstBase.base }],
+    ]);
     for (const file of [PULL_REQUEST, WORKFLOW]) {
       expect(scriptsOf(at(file))).toContain('make server');
       expect(scriptsOf(at(file)).join('\n')).not.toMatch(/npm ci|\$\{\{/);
     }
+  });
+
+  test.each([
+    ['release-8.5', undefined, 'v8.5.0', true],
+    ['release-8.5', 'v8.5.3', 'v8.5.3', false],
+    ['release-7.5-ours', 'v7.6.0-alpha', 'v7.5.0', true],
+    ['ours', 'v8.1.2-ours.4', 'v8.1.2', false],
+    ['ours', undefined, 'nightly', true],
+    ['master', 'v9.0.0-beta.1', 'nightly', false],
+  ])('on %s with the tag %s, takes PD and TiKV %s', async (branch, tag, version, isGuess) => {
+    git('init', '-b', branch);
+    git('commit', '--allow-empty', '-m', 'First commit');
+    if (tag !== undefined) git('tag', tag);
+    const { stdout } = await wavetankIn(project, 'init');
+    expect(parse(readFileSync(at(WORKFLOW), 'utf8')).jobs.soak.env.TIDB_VERSION).toBe(version);
+    expect(stdout.includes('check TIDB_VERSION')).toBe(isGuess);
+    expect(stdout.includes('only on the default branch')).toBe(branch !== 'master');
+  });
+
+  test('gives the configuration the licence header that `make check` demands', async () => {
+    const header = '# Copyright 2019 PingCAP, Inc.\n#\n# Licensed under the Apache License\n';
+    writeFileSync(at('Makefile'), `${header}\nserver:\n`);
+    await wavetankIn(project, 'init');
+    expect(readFileSync(at('harness.config.yaml'), 'utf8').startsWith(header)).toBe(true);
   });
 
   test('gives a fork no secret, no token that writes, and no cache to fill', async () => {
@@ -197,14 +229,10 @@ const VARIABLES: Readonly<Record<string, string>> = {
   NIGHT: '7',
   VERSION: 'v8.5.5',
   SEEDS: '7000000..7000009',
-  LEDGER_SEEDS: '7900000..7900009',
   SEED: '70001',
   SHARD: '2/4',
   NAME: 'shard-2',
   TIME: '4h',
-  SHORT_FOR: '1h',
-  LEDGER_FOR: '3h',
-  CASE_FOR: '10m',
   SOAK_FOR: '1h',
   MAX_UNKNOWN: '0.1%',
 };
@@ -231,6 +259,7 @@ function commandsOf(file: string): [string, never, never][] {
     const line = /^(?:npx (?:--no -- )?)?wavetank (.*)$/.exec(script)?.[1];
     if (line === undefined) continue;
     const words = line
+      .replace(/\$\{\w+:\+(.*?)\}/g, '$1')
       .replace(/\$(\w+)/g, (_, name: string) => VARIABLES[name] ?? expect.unreachable(name))
       .replaceAll('"', '')
       .split(' ')
@@ -264,19 +293,20 @@ describe('the nightly workflows', () => {
     expect(job['timeout-minutes']).toBeGreaterThan(limits.reduce((sum, each) => sum + each));
   });
 
-  test('of a project soak all cases, a fixed run, and six-hour ledgers', async () => {
-    const [short, reference, long] = await Promise.all(
-      commandsOf(USERS).map(([, subject, flags]) => resolveSoak(subject, flags)),
-    );
-    expect(short).toMatchObject({ forMs: 3_600_000, folder: { plan: { case: 'all' } } });
+  test('of a project have one soak, of all cases, a fixed run, and six-hour ledgers', async () => {
+    const [[, subject, flags] = [], ...others] = commandsOf(USERS);
+    expect(others).toEqual([]);
+    const { folder } = await resolveSoak(subject, { ...(flags ?? {}), seeds: '7000000..' });
+    const plans = new Map(entriesOf(folder.plan).map((one) => [one.scenario.name, one.plan]));
+    const runOf = (name: string) =>
+      optionsOfSeed('7000000', plans.get(name) ?? expect.unreachable());
+    expect(plans.get('all-cases')?.case).toBe('all');
     // With readers, the run would measure no downtime.
-    const fixed = reference && optionsOfSeed(reference.seeds[0] ?? '', reference.folder.plan);
-    expect(fixed).toMatchObject({ case: 'ledger', seed: '2' });
-    expect(fixed?.caseOverrides.memoryMix).toBeUndefined();
-    expect(long?.folder.plan).toMatchObject({
-      case: 'ledger',
-      swarm: { runTime: { fromUs: ISSUE_RUN.runTimeUs } },
-    });
+    expect(runOf('reference')).toMatchObject({ case: 'ledger', seed: '2' });
+    expect(runOf('reference').caseOverrides.memoryMix).toBeUndefined();
+    const { runTimeUs, nemeses, tikv } = ISSUE_RUN;
+    expect(runOf('issue-32624')).toMatchObject({ runTimeUs, nemeses, tikv });
+    expect(runOf('long-ledger')).toMatchObject({ case: 'ledger', runTimeUs });
   });
 
   test("of a project stay within GitHub's free plan, even if every night fails", () => {

@@ -1,12 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
-import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
-import { packageRoot } from '../../package-root.ts';
 import { printable } from '../../reports/terminal/printable.ts';
 import { configFileOf, DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
 import { parseSettings, type Texts } from '../../runner/request/parse-flags.ts';
 import { readConfig } from '../../runner/request/resolve.ts';
+import { isCodeFile } from '../../runner/settings/case-name.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { createFile } from '../../runner/store/claim/own-files.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -14,17 +13,18 @@ import { makeFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { pasteable } from '../flags/pasteable.ts';
 import { print } from '../shared/output.ts';
+import { TEMPLATE } from './config-text.ts';
 import { findOwnCases } from './own-cases.ts';
 import { type ProjectKind, projectWith, tidbKind } from './project-kinds.ts';
+import { resultsFolder } from './project-setup.ts';
 import { findTidbCheckout } from './tidb-checkout.ts';
 import { workflowYaml } from './workflows/workflow.ts';
 
 /** `wavetank init`: adds a configuration and the workflows that fit the current folder. */
 export async function initCommand(flags: Texts<'target'>): Promise<number> {
   const { config, workflows, tests, toDo, trial } = await kindOfProject(flags);
-  const template = join(packageRoot(), DEFAULT_CONFIG);
-  const text = config.from(readFileSync(template, 'utf8'));
-  write(configFileOf() || DEFAULT_CONFIG, text, config.content, `compare it with ${template}`);
+  const path = configFileOf() || DEFAULT_CONFIG;
+  write(path, config.text, config.content, `compare it with ${TEMPLATE}`);
   const written = workflows.map(({ name, workflow, content }) =>
     write(`.github/workflows/${name}`, workflowYaml(workflow), content, 'delete it for a new one'),
   );
@@ -34,8 +34,8 @@ export async function initCommand(flags: Texts<'target'>): Promise<number> {
   return EXIT.valid;
 }
 
-function say(line: string): void {
-  print(`${printable(line)}\n`);
+function say(text: string): void {
+  print(`${printable(text)}\n`);
 }
 
 function write(path: string, text: string, content: string, advice: string): boolean {
@@ -48,21 +48,21 @@ function write(path: string, text: string, content: string, advice: string): boo
 async function kindOfProject(flags: Texts<'target'>): Promise<ProjectKind> {
   const path = configFileOf();
   // A link to a missing file is kept, and has no settings.
-  const hasConfig = path !== false && existsSync(path);
-  const { settings, case: named = '' } = await readConfig(hasConfig && path);
-  const target = targetOf({ ...settings, ...parseSettings(flags) });
+  const file = await readConfig(path !== false && existsSync(path) && path);
+  const target = targetOf({ ...file.settings, ...parseSettings(flags) });
   if (target.topology !== 'flags') {
     throw new UsageError(
       'init writes no workflow for existing servers: use --target=sim or --target=local',
     );
   }
+  const project = {
+    kept: path === false ? undefined : { path, file },
+    out: file.settings.out ?? resultsFolder(),
+  };
   const checkout = findTidbCheckout();
   // A configuration may name the simulation only because that is the default.
-  if (checkout && (flags.target === undefined || !target.isSimulated)) return tidbKind(checkout);
-  const cases = findOwnCases(/\.[cm]?[jt]s$/.test(named) ? named : undefined);
-  const kind = projectWith(cases, !target.isSimulated);
-  const { expectedFindings = [] } = settings;
-  if (target.isSimulated || !hasConfig || expectedFindings.includes(KNOWN_DEFECTS)) return kind;
-  const step = `add ${KNOWN_DEFECTS} to expected-findings in ${path}: a release fails for them otherwise`;
-  return { ...kind, toDo: [...kind.toDo, step] };
+  if (checkout && (flags.target === undefined || !target.isSimulated))
+    return tidbKind(checkout, project);
+  const cases = findOwnCases(isCodeFile(file.case ?? '') ? file.case : undefined);
+  return projectWith(cases, !target.isSimulated, project);
 }

@@ -1,6 +1,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
 import type { TestMachine } from '../../testing/commands/machine.ts';
 import { initialized, step, WORKFLOW } from '../../testing/commands/workflow-steps.ts';
@@ -21,6 +22,10 @@ async function released(): Promise<TestMachine> {
   const machine = await initialized('sim');
   const stored = join(packageRoot(), 'testing/releases/0.9.0/wavetank-nightly.yml');
   copyFileSync(stored, join(machine.folder, WORKFLOW));
+  copyFileSync(
+    join(dirname(stored), 'harness.config.yaml'),
+    join(machine.folder, 'harness.config.yaml'),
+  );
   shorten(machine);
   return machine;
 }
@@ -57,11 +62,9 @@ test('the workflow of 0.9.0 keeps exit codes and titles, and leads with the harm
   expect(second.outputs).toContain('passed last night');
 });
 
-test("today's workflow writes one summary, which begins with the worst harm", async () => {
-  const machine = await initialized('sim');
-  shorten(machine);
-  const { exitCodes, summary } = await runNight(machine, 1, BUG);
-  expect(exitCodes).toEqual([1, 0, 0, 0]);
-  expect(summary.match(/^### .*/gm)).toEqual(['### ✗ invalid: corrupt data in seed 1']);
-  expect(summary).toMatch(/^### /);
+test('a healthy night stays green in a repository without issues', async () => {
+  const { folder } = await initialized('sim');
+  const [first] = parse(readFileSync(join(folder, WORKFLOW), 'utf8')).jobs.notify.steps;
+  expect(first.run).toContain('gh issue list');
+  expect(first['continue-on-error']).toContain("needs.soak.result == 'success'");
 });

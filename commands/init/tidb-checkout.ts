@@ -1,7 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { ifPossible } from '../../base/if-possible.ts';
-import { textOf } from './project-setup.ts';
+import { git, textOf } from './project-setup.ts';
 
 export interface TidbCheckout {
   /** A pattern for Wavetank's tarball, which the workflows install. */
@@ -9,6 +8,10 @@ export interface TidbCheckout {
   readonly hasTarball: boolean;
   /** The version of PD and TiKV that suits this commit. */
   readonly version: string;
+  /** False if that is a guess. */
+  readonly isVersionSure: boolean;
+  /** The comment with which its files begin, and an empty line; empty if they have none. */
+  readonly licence: string;
 }
 
 const TARBALL = /^wavetank-.*\.tgz$/;
@@ -23,12 +26,27 @@ export function findTidbCheckout(): TidbCheckout | undefined {
   return {
     tarball: `${folder ?? './.github'}/wavetank-*.tgz`,
     hasTarball: folder !== undefined,
-    version: lastRelease() ?? 'nightly',
+    ...versionOfCheckout(),
+    licence: licenceIn(textOf('Makefile')),
   };
 }
 
-/** TiDB tags its releases on their branches. Its master has only tags of pre-releases. */
-function lastRelease(): string | undefined {
-  const { stdout } = spawnSync('git', ['describe', '--tags', '--abbrev=0'], { encoding: 'utf8' });
-  return /^v\d+\.\d+\.\d+$/m.exec(stdout ?? '')?.[0];
+function licenceIn(makefile: string): string {
+  const [header = ''] = /^(?:#.*\n)+/.exec(makefile.replaceAll('\r\n', '\n')) ?? [];
+  return header.includes('License') ? `${header}\n` : '';
+}
+
+/**
+ * TiDB tags its releases on their branches, and its master has only tags of pre-releases. A fork
+ * may have no tags, or tags of its own.
+ */
+function versionOfCheckout(): Pick<TidbCheckout, 'version' | 'isVersionSure'> {
+  const tag = git('describe', '--tags', '--abbrev=0');
+  const branch = git('branch', '--show-current');
+  const [, line] = /release-(\d+\.\d+)/.exec(branch) ?? [];
+  const [release] = /^v\d+\.\d+\.\d+(?!\d|-(?:alpha|beta|rc))/.exec(tag) ?? [];
+  if (line !== undefined && !release?.startsWith(`v${line}.`))
+    return { version: `v${line}.0`, isVersionSure: false };
+  if (release !== undefined) return { version: release, isVersionSure: true };
+  return { version: 'nightly', isVersionSure: ['master', 'main'].includes(branch) };
 }

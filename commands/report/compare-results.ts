@@ -59,6 +59,7 @@ function readSide(
   if (status === 'running' || status === 'killed') notify(unfinished);
   // The history of a workflow has the summaries of a soak, but not its results log.
   const results = log();
-  const runs = results.size > 0 ? sampledSeeds(results) : (readFigures(folder) ?? []);
+  const runs =
+    results.size > 0 ? sampledSeeds(results, folder.record.plan) : (readFigures(folder) ?? []);
   return { result: comparedSoak(folder, report, runs) };
 }

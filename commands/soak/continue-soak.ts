@@ -13,6 +13,7 @@ import {
 import { differenceOf, filesOf } from '../../runner/soak/folder/plan-files.ts';
 import type { SoakFolder, SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
 import { formatShard, type Shard } from '../../runner/soak/folder/soak-seeds.ts';
+import { plansOf } from '../../runner/soak/scenarios/planned.ts';
 import { readSoakState } from '../../runner/soak/state/soak-state.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { versions } from '../../runner/store/version.ts';
@@ -21,9 +22,12 @@ const NEW_SOAK = 'start a soak in a new folder';
 
 /** @param plan with absolute paths */
 export async function digestsOfPlan(plan: SoakPlan): Promise<Digests> {
-  const { pins } = plan.swarm;
-  const servers = targetOf(pins).isSimulated ? undefined : await loadExtension('serverSoaks');
-  const programs = servers?.programsOf(pins) ?? {};
+  const onServers = plansOf(plan).filter(({ swarm }) => !targetOf(swarm.pins).isSimulated);
+  const servers = onServers.length > 0 ? await loadExtension('serverSoaks') : undefined;
+  const programs = Object.assign(
+    {},
+    ...onServers.map(({ swarm }) => servers?.programsOf(swarm.pins)),
+  );
   return { ...digestsOfSources(filesOf(plan)), ...(await digestsOfPrograms(programs)) };
 }
 
@@ -44,9 +48,10 @@ export function assertSeedsLeft(folder: SoakFolder, seeds: readonly string[]): v
   if (report?.ending !== 'complete') return;
   const log = readSoakState(folder).log();
   if (seeds.some((seed) => !log.isFinal(seed))) return;
+  const more = folder.record.plan.scenarios ? 'start a new one' : 'add seeds with --seeds';
   throw new UsageError(
     `--resume: the soak in ${folder.path} has run all its seeds, and is ${report.verdict}: ` +
-      `add seeds with --seeds, or open it with ${formatCommand('report', [folder.path])}`,
+      `${more}, or open it with ${formatCommand('report', [folder.path])}`,
   );
 }
 

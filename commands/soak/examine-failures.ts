@@ -1,5 +1,8 @@
 import { join } from 'node:path';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { logLateTraces } from '../../runner/soak/folder/late-traces.ts';
+import { planOfSeed } from '../../runner/soak/scenarios/planned.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { type EndedSoak, saveSoakReport } from './report-soak.ts';
@@ -27,7 +30,7 @@ export async function examineFailures(
   const notShrunk = await shrinkFailures({
     ...request,
     folder: ended.folder,
-    failures: report.failures,
+    failures: simulatedFailures(ended, report),
     spentMs: performance.now() - startedMs,
   });
   return saveSoakReport(ended, notShrunk);
@@ -40,19 +43,27 @@ async function traceFailures(saved: ReportedSoak, request: Examination): Promise
   let { ended, report } = saved;
   for (;;) {
     const { folder, end } = ended;
-    const runs = examplesOf(report).filter((run) => !tried.has(run));
+    const runs = examplesOf(simulatedFailures(ended, report)).filter((run) => !tried.has(run));
     for (const run of runs) tried.add(run);
     const paths = runs.map((run) => join(folder.path, run));
     await traceRuns(paths, () => request.stop.aborted, request.isQuiet);
     const { log } = end;
     if (!logLateTraces(folder, log, runs)) return { ended, report };
-    ended = { ...ended, end: { ...end, summary: new SoakSummary(log), logBytes: log.bytes } };
+    const summary = new SoakSummary(log, ended.folder.record.plan);
+    ended = { ...ended, end: { ...end, summary, logBytes: log.bytes } };
     report = saveSoakReport(ended);
   }
 }
 
+function simulatedFailures({ folder }: EndedSoak, { failures }: SoakReport): FailureGroup[] {
+  return failures.filter(
+    ({ seeds: [seed = '0'] }) =>
+      targetOf(planOfSeed(folder.record.plan, seed).swarm.pins).isSimulated,
+  );
+}
+
 /** The summary sends its reader to the seed with the worst harm, too. */
-function examplesOf({ failures }: SoakReport): string[] {
+function examplesOf(failures: readonly FailureGroup[]): string[] {
   const runs = failures.flatMap(({ runDir, harms }) => [runDir, harms[0]?.runDir ?? '']);
   return [...new Set(runs)].filter((run) => run !== '');
 }

@@ -1,34 +1,39 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { NONE, type RunOptions, topologyFor } from '../../runner/settings/options.ts';
-import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
+import { withTopology } from '../../runner/request/resolve.ts';
+import { NONE, topologyFor } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
+import type { WrittenPlan } from '../../runner/settings/written-plan.ts';
 import type { Swarm } from '../../runner/soak/swarm.ts';
-import type { SoakFlags } from './soak-options.ts';
+import { restrictSwarm, type SoakStart } from './restrict-swarm.ts';
 
 /**
- * Applies `--plan`. A plan names nodes and times, so the size of the cluster is not generated, and
+ * Applies a plan. A plan names nodes and times, so the size of the cluster is not generated, and
  * the plan must fit both the shortest run and the longest.
+ *
+ * @param hasRunTime whether the user has given one; otherwise every run gets the longest
  */
 export async function withGivenFaults(
   swarm: Swarm,
-  flags: SoakFlags,
-  options: RunOptions,
+  written: WrittenPlan,
+  start: SoakStart,
+  hasRunTime: boolean,
 ): Promise<Swarm> {
-  const { plan: file, nemesis, excludeNemesis } = flags;
-  if (file === undefined) return swarm;
-  if ((nemesis ?? excludeNemesis) !== undefined || !targetOf(options).isSimulated) {
+  const { plan: file, nemesis, excludeNemesis } = start.flags;
+  if (file !== undefined && (nemesis ?? excludeNemesis) !== undefined)
     throw new UsageError(
-      'in a soak, --plan cannot be combined with --nemesis, --exclude-nemesis or --target: remove one',
+      '--plan cannot be combined with --nemesis or --exclude-nemesis: remove one',
     );
-  }
-  const { readPlanFile } = await import('../../runner/settings/plan-file.ts');
-  const text = readText('--plan', file, FILE_LIMITS.plan);
+  const { checkPlan } = await import('../../runner/settings/plan-file.ts');
+  const options = await withTopology(start.options);
   const read = (lengthUs: number) =>
-    readPlanFile(file, text, topologyFor(options), lengthUs, options.seed);
+    checkPlan(written, topologyFor(options), lengthUs, options.seed);
   const { toUs } = swarm.runTime;
-  const fromUs = flags.runTime === undefined ? toUs : swarm.runTime.fromUs;
+  const fromUs = hasRunTime ? swarm.runTime.fromUs : toUs;
   read(fromUs);
+  const { plan, steps } = read(toUs);
   const { tidb, tikv, pd } = options;
-  const pins = { ...swarm.pins, tidb, tikv, pd, nemeses: [NONE] };
-  return { ...swarm, pins, runTime: { fromUs, toUs }, faults: read(toUs).templates };
+  const counts = targetOf(options).topology === 'flags' && { tidb, tikv, pd };
+  const pins = { ...swarm.pins, ...counts, nemeses: [NONE] };
+  const planned = { ...swarm, pins, runTime: { fromUs, toUs }, faults: steps };
+  return restrictSwarm(planned, { ...start, options: { ...options, plan } });
 }

@@ -9,6 +9,7 @@ import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts'
 import { formatShard } from '../../runner/soak/folder/soak-seeds.ts';
 import { endOf, plannedSeeds, readSoakState } from '../../runner/soak/state/soak-state.ts';
 import { ENDINGS, type SoakEnd } from '../../runner/soak/summary/soak-end.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { copyFolder } from '../../runner/store/claim/own-files.ts';
 
 /** The combined result of several shards. */
@@ -46,7 +47,7 @@ export function mergeSoaks(
   const worst = ends.reduce((a, b) =>
     ENDINGS.indexOf(b.ending) > ENDINGS.indexOf(a.ending) ? b : a,
   );
-  const end = endOf(log, plannedSeeds(merged), { ...worst, missing });
+  const end = endOf(log, plannedSeeds(merged), { ...worst, missing }, new SoakSummary(log, plan));
   return { folder: merged, end: { ...end, log } };
 }
 

@@ -42,7 +42,10 @@ function here(line: string): Promise<ResolvedSoak> {
 
 describe('bad input is refused with a one-line message', () => {
   test.each([
-    ['--seeds 9..1', /--seeds: expected seeds such as 7, 1\.\.1000 or 1\.\.10,42, .* got "9\.\.1"/],
+    [
+      '--seeds 9..1',
+      /--seeds: expected seeds such as 7, 1\.\.1000, 5000\.\. or 1\.\.10,42, .* got "9\.\.1"/,
+    ],
     ['--shard 9/8', /--shard: expected a shard such as 2\/8, .*, got "9\/8"/],
     ['--queue localhost', /--queue: expected an address such as redis:\/\/localhost:6379, got/],
     [
@@ -131,16 +134,6 @@ describe('the plan of a soak', () => {
     const { swarm } = (await here(`--config ${file} --tikv-replicas 4`)).folder.record.plan;
     expect(swarm.pins).toEqual({ tikv: 4, profile: 'v6.5.0' });
     expect(swarm.runTime).toEqual({ fromUs: 300_000_000, toUs: 300_000_000 });
-  });
-
-  test('reports the keys of the default configuration file that it replaces', async () => {
-    expect((await resolved(`--out ${folder}`)).generated).toEqual([]);
-    const away = process.cwd();
-    process.chdir(folder);
-    writeFileSync('harness.config.yaml', 'nemesis: loss\ncluster: { tikv: 5, pd: 3 }\n');
-    const { generated } = await resolved('');
-    process.chdir(away);
-    expect(generated).toEqual(['nemesis', 'cluster.tikv']);
   });
 
   test('resumes in its folder with the same flags, and is refused with others', async () => {

@@ -1,8 +1,11 @@
-import { formatCommand, formatFlags } from '../../base/format-command.ts';
+import { availableParallelism } from 'node:os';
+import { formatCommand } from '../../base/format-command.ts';
+import { ALL_CASES } from '../../cases/index.ts';
 import { loadExtension } from '../../extensions.ts';
-import { configFileOf } from '../../runner/request/config-file.ts';
+import { describeScenarios } from '../../reports/text/scenario-table.ts';
 import { warn } from '../../runner/run/warn.ts';
-import { ALL_CASES } from '../../runner/soak/all-cases.ts';
+import { targetOf } from '../../runner/settings/target.ts';
+import { defaultJobs } from '../../runner/soak/execution/batches.ts';
 import { localSeeds, type SeedRunner } from '../../runner/soak/execution/run-seed.ts';
 import { soak } from '../../runner/soak/execution/soak.ts';
 import {
@@ -10,7 +13,8 @@ import {
   type SoakProgress,
   soakProgressOn,
 } from '../../runner/soak/execution/soak-progress.ts';
-import { ENDLESS_SEEDS } from '../../runner/soak/folder/soak-seeds.ts';
+import { describeSeeds } from '../../runner/soak/folder/soak-seeds.ts';
+import { plansOf } from '../../runner/soak/scenarios/planned.ts';
 import { hasOtherGenerator } from '../../runner/soak/swarm.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
@@ -26,9 +30,11 @@ import type { SoakFlags } from './soak-options.ts';
 /** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
   const resolved = await resolveSoak(caseName, flags, sayFor(flags));
-  const { folder, seeds, target, timeoutMs, forMs } = resolved;
+  const { folder, seeds, timeoutMs, forMs, queue } = resolved;
+  const pins = plansOf(folder.record.plan).map(({ swarm }) => swarm.pins);
+  const targets = pins.map((own) => targetOf(own));
   const now = (): number => performance.now();
-  const hasBase = folder.plan.swarm.pins.base !== undefined;
+  const hasBase = pins.some(({ base }) => base !== undefined);
   const stream = withPasteable(process.stderr);
   const progress = flags.quiet === true ? SILENT_SOAK : soakProgressOn(stream, now, forMs, hasBase);
   introduce(resolved, progress);
@@ -55,20 +61,18 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     stop: stop.signal,
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
-    ...target.soak.limits,
-    // A seed that is cut short must still have the time for its repetitions.
-    ...(hasBase && { checksMs: timeoutMs }),
+    isQueued: queue !== undefined,
   });
-  if (!target.isDisposable) {
+  if (targets.some(({ isDisposable }) => !isDisposable)) {
     const { undoLeftovers } = await loadExtension('serverSoaks');
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.
   const ended = { ...resolved, end };
   let report = saveSoakReport(ended);
-  if (report.failures.length > 0 && target.isSimulated) {
+  if (report.failures.length > 0 && targets.some(({ isSimulated }) => isSimulated)) {
     const examination = {
-      jobs: resolved.jobs,
+      jobs: resolved.jobs ?? availableParallelism(),
       stop: stop.signal,
       say: (text: string) => progress.say(text),
       isQuiet: flags.quiet,
@@ -82,31 +86,28 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
 
 /** The seed runner, and how many seeds it is given at a time. */
 async function runnerOf(
-  { queue, jobs, folder, forMs }: ResolvedSoak,
+  { queue, jobs, folder }: ResolvedSoak,
   progress: SoakProgress,
-): Promise<{ readonly runner: SeedRunner; readonly jobs: number }> {
+): Promise<{ readonly runner: SeedRunner; readonly jobs: number | undefined }> {
   if (queue === undefined) return { runner: localSeeds(ownProgram()), jobs };
   const { openQueue } = await loadExtension('queuedSoaks');
-  return openQueue(queue, folder.record, forMs, (text) => progress.say(text));
+  return openQueue(queue, folder.record, (text) => progress.say(text));
 }
 
 function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
-  const { folder, range, jobs, queue, generated } = resolved;
+  const { folder, range, queue } = resolved;
   const { plan, versions: then } = folder.record;
+  const jobs = resolved.jobs ?? Math.max(...plansOf(plan).map(defaultJobs));
   const place = queue === undefined ? `${jobs} at a time` : 'on other machines';
-  const name = plan.case === ALL_CASES ? 'all cases' : plan.case;
-  const seeds = range === ENDLESS_SEEDS ? 'from 1' : range;
+  const cases = plan.case === ALL_CASES ? 'all cases' : plan.case;
+  const subject = plan.scenarios
+    ? describeScenarios(plan.scenarios.map(({ name }) => name))
+    : cases;
   progress.say(
-    `${name}, seeds ${seeds}, ${place}; to watch: ${formatCommand('report', [folder.path])}`,
+    `${subject}, ${describeSeeds(range)}, ${place}; to watch: ${formatCommand('report', [folder.path])}`,
   );
   if (hasOtherGenerator(plan.swarm))
     progress.say("the remaining seeds use today's generator, not the soak's own");
-  if (generated.length > 0) {
-    progress.say(
-      `each seed generates its own ${generated.join(', ')}; to use your values instead, add ` +
-        formatFlags({ config: configFileOf() || undefined }),
-    );
-  }
   const { wavetank } = versions();
   if (then.wavetank === wavetank) return;
   progress.say(`warning: wavetank ${then.wavetank} started this soak, and this is ${wavetank}`);

@@ -6,6 +6,7 @@ import {
   markdown,
   rowsBlock,
 } from '../../reports/ci/github.ts';
+import { scenarioBlock } from '../../reports/ci/scenario-block.ts';
 import { describeExtent, leadingHarms } from '../../reports/failures/describe.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { joined, shortened } from '../../reports/terminal/terminal.ts';
@@ -33,6 +34,7 @@ export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote 
     : [
         ...failureOverview(report),
         outcome,
+        scenarioBlock(report.scenarios),
         ...notSeenBlocks(notSeenLines(report)),
         ...failureDetails(report),
         coverageBlock('What was tested', report),

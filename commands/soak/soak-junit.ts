@@ -4,18 +4,26 @@ import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { withDefects } from '../../reports/wording/target-name.ts';
 import { signed } from '../../reports/wording/wording.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import { entryOfSeed, labelOfEntry } from '../../runner/soak/scenarios/planned.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 
-/** The lines of a soak as JUnit XML, with one test case per seed. */
+/** The lines of a soak as JUnit XML, with one test case per seed and per scenario. */
 export function renderSoakJunit(
   report: SoakReport,
   results: Iterable<SeedResult>,
+  plan?: SoakPlan,
 ): Iterable<string> {
   const tolerated = new Set(report.tolerance?.exceeded === false ? report.tolerance.seeds : []);
   const cases = {
     *[Symbol.iterator]() {
-      for (const result of results) yield testCaseOf(report, result, tolerated.has(result.seed));
+      yield* planCases(report);
+      for (const result of results) {
+        const entry = plan && entryOfSeed(plan, result.seed);
+        const own = testCaseOf(report, result, tolerated.has(result.seed));
+        yield entry ? { ...own, name: `${labelOfEntry(entry)}: ${own.name}` } : own;
+      }
     },
   };
   return renderSuite(
@@ -28,6 +36,26 @@ export function renderSoakJunit(
     ],
     { title: joined([signed(report.verdict), leadOfSoak(report)], ': '), rows: rowsOfSoak(report) },
   );
+}
+
+/** Seeds that all passed must not look green if the soak lacks some of its planned work. */
+function planCases({ scenarios = [], verdict, cause, failures }: SoakReport): TestCase[] {
+  const isExplained = [...scenarios, ...failures.filter(({ isTolerated }) => !isTolerated)].some(
+    (one) => one.verdict !== 'valid',
+  );
+  const parts = [
+    ...scenarios.map((one) => ({ ...one, name: `scenario ${one.name}` })),
+    ...(verdict === 'valid' || isExplained ? [] : [{ name: 'soak', verdict, cause }]),
+  ];
+  return parts.map((one) => {
+    return {
+      name: one.name,
+      verdict: one.verdict,
+      type: one.verdict,
+      message: one.cause,
+      details: [],
+    };
+  });
 }
 
 function testCaseOf(report: SoakReport, result: SeedResult, isTolerated: boolean): TestCase {

@@ -3,6 +3,7 @@ import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
+import { LEAST_TIMEOUT_MS } from '../../runner/soak/execution/batches.ts';
 import { isGenerated, SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';
 import {
   ANY_RUNS,
@@ -22,7 +23,7 @@ import {
 export type SoakFlags = RawFlags &
   OutputFlags &
   Texts<'seeds' | 'shard' | 'queue' | 'runTime' | 'excludeNemesis' | 'jobs' | 'for' | 'timeout'> &
-  Texts<'plan' | 'folder' | 'resume' | 'target' | 'nemesis' | 'maxUnknown'> & {
+  Texts<'scenario' | 'plan' | 'folder' | 'resume' | 'target' | 'nemesis' | 'maxUnknown'> & {
     readonly config?: string | false;
     readonly untilFailure?: true;
     readonly checkDeterminism?: true;
@@ -36,7 +37,6 @@ export const SOAK_DEFAULTS = {
   seeds: '1..100',
   /** For a named case other than the ledger; unpaced, one seed would cost as much as fifty. */
   pacing: { transfersPerSecond: 100 },
-  timeoutMs: 15 * 60 * 1000,
 } as const;
 
 /** Settings of a run that `soak` replaces with flags of its own. */
@@ -44,10 +44,11 @@ const OWN_FLAGS: readonly SettingName[] = ['seed', 'runTimeUs'];
 
 export function withSoakOptions(command: Command): Command {
   command
-    .description('run many seeds, each with a random configuration, of one case or all')
+    .description('run the scenarios of the configuration file, or many seeds of one case or all')
+    .option('--scenario <a,b,…>', 'run only these scenarios of the configuration file')
     .option(
       '--seeds <a..b>',
-      `seeds to run (default: ${SOAK_DEFAULTS.seeds}; with --for, --until-failure or --target: no limit)`,
+      `seeds to run; 5000.. gives only the first (default: as many as the scenarios need, or ${SOAK_DEFAULTS.seeds}; with --for, --until-failure or --target: no limit)`,
     )
     .option('--shard <k/n>', 'run only shard k of n, to divide the seeds among machines')
     .option(
@@ -55,7 +56,10 @@ export function withSoakOptions(command: Command): Command {
       'distribute the seeds through this Redis to `wavetank worker` processes',
     )
     .addOption(jobsOption())
-    .option('--for <duration>', 'end after this wall time; long runs then heal and check')
+    .option(
+      '--for <duration>',
+      'end after this wall time, to which the times of scenarios are scaled; long runs then heal and check',
+    )
     .option('--plan <file>', 'inject the faults of this plan file in every seed')
     .option('--until-failure', 'end after the first failure')
     .option(
@@ -65,7 +69,7 @@ export function withSoakOptions(command: Command): Command {
     .option('--check-determinism', 'run each seed twice and compare the traces')
     .option(
       '--timeout <duration>',
-      `wall time limit for one seed (default: its longest run time, at least ${formatDuration(SOAK_DEFAULTS.timeoutMs * 1000)}; more on real servers)`,
+      `wall time limit for one seed (default: its longest run time, at least ${formatDuration(LEAST_TIMEOUT_MS * 1000)}; more on real servers)`,
     )
     .option('--keep-passing', 'also save valid runs')
     .option('--night', 'in GitHub Actions: leave the job summary and errors to `report --night`')
@@ -84,7 +88,7 @@ export function withSoakOptions(command: Command): Command {
     if (!OWN_FLAGS.includes(name))
       command.addOption(settingOption(setting, () => soakDefault(name)));
   }
-  withConfig(command, 'settings for all seeds; flags override them');
+  withConfig(command, 'scenarios, and settings for all seeds; flags override them');
   return withVerbose(withOutput(command));
 }
 

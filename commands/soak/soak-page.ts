@@ -71,6 +71,7 @@ function pageOf(report: SoakReport, summary: SoakSummary): SoakPageData {
     seeds: seedsOf(report),
     startedAt,
     extent: extentOf(report),
+    scenarios: report.scenarios,
     rows: rowsOfSoak(report),
     counters: report.counters,
     downtime: report.coverage?.downtime,

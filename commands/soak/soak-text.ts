@@ -21,6 +21,7 @@ import {
   sections,
 } from '../../reports/text/layout.ts';
 import { rowLines } from '../../reports/text/row-lines.ts';
+import { scenarioTable } from '../../reports/text/scenario-table.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { acceptLines, WAVETANK_DEFECT } from '../../reports/wording/expected.ts';
 import { signed } from '../../reports/wording/wording.ts';
@@ -62,6 +63,7 @@ export function renderSoakText(report: SoakReport, options: SoakTextOptions): st
       ...moreFailures(report, failures.length),
       ...(options.verbose ? notSeenLines(report) : []),
     ]),
+    report.scenarios ? [scenarioTable(report.scenarios, options)] : [],
     seeds.done === 0 ? [] : rowLines(rowsToShow(report, options), options),
     options.verbose ? prose(totals) : [],
     [

@@ -14,6 +14,7 @@ import {
 import { inProject, sourceRenames } from '../../runner/soak/folder/plan-files.ts';
 import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
 import type { SoakPlan, SoakRecord } from '../../runner/soak/folder/soak-folder.ts';
+import { planOfSeed } from '../../runner/soak/scenarios/planned.ts';
 import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { connect, ping, QUEUE, type SeedJob, type SeedResponse, unpackFiles } from './seed-job.ts';
@@ -41,15 +42,11 @@ export class QueuedSeeds implements SeedRunner {
   private readonly waiting = new Map<string, () => void>();
 
   private stopped: Promise<undefined> | undefined = undefined;
-  /** Deadline after which seeds that have not started are withdrawn; wall ms. */
-  private readonly untilMs: number;
 
   private constructor(
     private readonly redis: Redis,
     record: SoakRecord,
-    forMs: number,
   ) {
-    this.untilMs = performance.now() + forMs;
     this.queue = new Queue(QUEUE, {
       connection: redis,
       streams: { events: { maxLen: EVENTS_KEPT } },
@@ -63,20 +60,12 @@ export class QueuedSeeds implements SeedRunner {
     this.events.on('completed', wake).on('failed', wake);
   }
 
-  /**
-   * Throws a `UsageError` if Redis does not respond or rejects the password.
-   *
-   * @param forMs wall time after which no new seed starts
-   */
-  static async open(
-    url: string,
-    record: SoakRecord,
-    forMs = Number.POSITIVE_INFINITY,
-  ): Promise<QueuedSeeds> {
+  /** Throws a `UsageError` if Redis does not respond or rejects the password. */
+  static async open(url: string, record: SoakRecord): Promise<QueuedSeeds> {
     const redis = connect(url);
     const silence = setTimeout(TIMEOUT_MS, 'silence', { ref: false });
     const answer = await Promise.race([ping(redis, url), silence]);
-    if (answer === undefined) return new QueuedSeeds(redis, record, forMs);
+    if (answer === undefined) return new QueuedSeeds(redis, record);
     redis.disconnect();
     throw new UsageError(
       `--queue: no response from ${withoutCredentials(url)}; is redis-server running there?`,
@@ -88,15 +77,15 @@ export class QueuedSeeds implements SeedRunner {
   }
 
   async run(seed: string, request: SeedRequest): Promise<SeedEnd | undefined> {
-    const { plan } = this;
-    const { limits, keepPassing } = request;
+    const plan = planOfSeed(this.plan, seed);
+    const { limits, keepPassing, timeLeftMs = Number.POSITIVE_INFINITY } = request;
     const { timeoutMs, stop, finish } = limits;
     const jobId = `${this.soak}-${seed}`;
     this.stopped ??= once(stop, 'abort').then(() => undefined);
     // Remote workers do not see an interrupt. They finish the seed, for a resumed soak to collect.
     const isInterrupted = (): boolean => finish?.reason === 'interrupt';
     const finishing = finish && once(finish, 'abort').then(() => undefined);
-    const endsAtMs = Date.now() + this.untilMs - performance.now();
+    const endsAtMs = Date.now() + timeLeftMs;
     const data = {
       seed,
       plan,
@@ -108,7 +97,7 @@ export class QueuedSeeds implements SeedRunner {
       const ends = finishing === undefined || finish?.aborted ? [] : [finishing];
       const job = await Promise.race([this.poll(jobId, data), this.stopped, ...ends]);
       if (job !== undefined) return this.take(job, request);
-      if (performance.now() > this.untilMs && (await this.withdraw(jobId))) return undefined;
+      if (Date.now() > endsAtMs && (await this.withdraw(jobId))) return undefined;
     }
     return undefined;
   }
@@ -146,7 +135,7 @@ export class QueuedSeeds implements SeedRunner {
       return resultWithoutRun(data.seed, plan, out, outcome, failedReason);
     }
     const { end, files, project } = returnvalue;
-    const sources = sourceRenames(inProject(this.plan, project), plan);
+    const sources = sourceRenames(inProject(data.plan, project), plan);
     unpackFiles(out, files);
     for (const run of runsIn(out)) relocateRun(run, sources);
     // The result is now in the results log, or can be recovered from its files.

@@ -12,10 +12,9 @@ import { QueuedSeeds, SEEDS_QUEUED } from './queued-seeds.ts';
 export async function openQueue(
   url: string,
   record: SoakRecord,
-  forMs: number | undefined,
   say: (text: string) => void,
 ): Promise<{ readonly runner: SeedRunner; readonly jobs: number }> {
-  const runner = await QueuedSeeds.open(url, record, forMs);
+  const runner = await QueuedSeeds.open(url, record);
   const workers = await runner.workers();
   const there = workers === 0 ? 'no workers yet' : `workers: ${workers}`;
   say(

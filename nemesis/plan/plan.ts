@@ -39,6 +39,8 @@ export interface PlanRequest {
   readonly background?: readonly Nemesis[];
   readonly mode: NemesisMode;
   readonly topology: Topology;
+  /** When the first round begins, in µs; absent: after a short delay. */
+  readonly startUs?: number;
   /** Length of the safety phase in µs; no fault outlives it. */
   readonly lengthUs: number;
   /** Returns the random stream of a label; the same label gives the same stream. */
@@ -127,7 +129,7 @@ class Team {
     private readonly members: readonly Nemesis[],
     private readonly request: PlanRequest,
   ) {
-    this.startUs = initialDelayUs(request.lengthUs);
+    this.startUs = request.startUs ?? initialDelayUs(request.lengthUs);
   }
 
   nextRound(): PlannedFault[] {
@@ -145,7 +147,8 @@ class Team {
     const restSeconds = mode === 'overlap' ? stream(`${label}/rest`).nextInt(REST_SECONDS) : 0;
     this.startUs = made.untilUs + restSeconds * SECOND_US;
     // Counted from the start of the run, the events of all rounds would come in its first minutes.
-    const isLate = this.turn > 1 && nemesis.awaitsOwnEvents;
+    const isFirst = this.turn === 1 && this.request.startUs === undefined;
+    const isLate = !isFirst && nemesis.awaitsOwnEvents;
     return made.faults.map((fault) =>
       planned(isLate ? awaitingWithin(fault, startUs, made.untilUs) : fault, name),
     );

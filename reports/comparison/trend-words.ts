@@ -37,10 +37,10 @@ function lastNightsOf(trends: readonly NightlyTrend[], soaks: readonly string[])
 
 function describeWorse(nights: readonly TrendNight[]): string[] {
   const listed = (isDrift: boolean, lead: string): string[] => {
-    const figures = nights.flatMap(({ name, worse }) =>
+    const figures = nights.flatMap(({ name, scenario = name, worse }) =>
       (worse?.figures ?? [])
         .filter((figure) => (figure.since !== undefined) === isDrift)
-        .map((figure) => `${describeWorseFigure(figure)} in ${name}`),
+        .map((figure) => `${describeWorseFigure(figure)} in ${scenario}`),
     );
     return figures.length === 0 ? [] : [`${lead}: ${figures.join('; ')}`];
   };
@@ -59,7 +59,9 @@ export function describeWorseFigure(figure: WorseFigure): string {
 
 function describeUndecided(nights: readonly TrendNight[]): string[] {
   const undecided = nights
-    .flatMap(({ name, undecided = [] }) => undecided.map((figure) => ({ ...figure, soak: name })))
+    .flatMap(({ name, scenario = name, undecided = [] }) =>
+      undecided.map((figure) => ({ ...figure, soak: scenario })),
+    )
     .sort(byWorsening);
   const [first] = undecided;
   if (first === undefined) return [];

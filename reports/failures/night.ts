@@ -10,10 +10,13 @@ export interface NightStamp {
   readonly ciRun?: string;
 }
 
-/** Results within 12 hours are of one night, unless they are of other commits or runs of CI. */
+/**
+ * A night is one soak. Other results join it only so that a valid one hides no failure: those of the
+ * same run of CI, and elsewhere those of the same commit within 12 hours.
+ */
 export function isSameNight(a: NightStamp, b: NightStamp): boolean {
-  const differ = (x = '', y = ''): boolean => x !== '' && y !== '' && x !== y;
-  if (differ(a.commit, b.commit) || differ(a.ciRun, b.ciRun)) return false;
+  if (a.ciRun && b.ciRun) return a.ciRun === b.ciRun;
+  if (a.commit && b.commit && a.commit !== b.commit) return false;
   return Math.abs(Date.parse(a.startedAt) - Date.parse(b.startedAt)) <= NIGHT_MS;
 }
 

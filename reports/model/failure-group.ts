@@ -27,6 +27,8 @@ export interface FailureGroup extends FailureAdvice {
   readonly count: number;
   /** Up to 20 seeds, starting with the smallest run that has the worst harm. */
   readonly seeds: readonly string[];
+  /** The scenarios that had it, starting with that of the first seed; absent without scenarios. */
+  readonly scenarios?: readonly string[];
   /** The check that the first seed failed. */
   readonly check: string;
   /** The cause for the first seed. */

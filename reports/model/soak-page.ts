@@ -4,6 +4,7 @@ import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { ShownFailure } from './failure-group.ts';
 import type { ResultCounters } from './result-counters.ts';
 import type { Running } from './run-report.ts';
+import type { ScenarioResult } from './scenario-result.ts';
 
 /** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
 export interface SoakPageData {
@@ -22,6 +23,7 @@ export interface SoakPageData {
   readonly startedAt: string;
   /** How much ran, in a sentence. */
   readonly extent: string;
+  readonly scenarios?: readonly ScenarioResult[] | undefined;
   readonly rows: readonly ResultRow[];
   readonly counters?: ResultCounters | undefined;
   /** A failure has `smallest` only if the files of that run exist. */
@@ -60,6 +62,7 @@ export interface PageCase {
 
 export interface PageSeed {
   readonly seed: string;
+  readonly scenario?: string;
   readonly verdict: VerdictKind;
   readonly outcome: string;
   readonly case: string;

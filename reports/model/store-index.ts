@@ -4,6 +4,7 @@ import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { ComparedFigure } from './comparison.ts';
 import type { HarmSummary, ShownFailure } from './failure-group.ts';
+import type { CombinationResult, ScenarioResult } from './scenario-result.ts';
 
 /** The data of a store's index page, newest first. */
 export interface StoreIndex {
@@ -12,9 +13,9 @@ export interface StoreIndex {
   readonly trends?: readonly NightlyTrend[];
 }
 
-/** The figures of the soaks that had the same load. */
+/** The figures of one scenario over the nights, or of the soaks that had the same load. */
 export interface NightlyTrend {
-  /** Their case. */
+  /** Their scenario, or else their case. */
   readonly title: string;
   /** Oldest first. */
   readonly nights: readonly TrendNight[];
@@ -22,6 +23,8 @@ export interface NightlyTrend {
 }
 
 export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt'> {
+  /** Its scenario and the values of its matrix; absent for a soak without scenarios. */
+  readonly scenario?: string;
   /** Of the database. */
   readonly version: string;
   readonly commit?: string;
@@ -84,6 +87,12 @@ export interface IndexedRun extends Indexed {
 
 export interface IndexedSoak extends Indexed {
   readonly seeds: string;
+  /** A digest of its settings and seeds, which its shards and its repetitions share. */
+  readonly planDigest?: string;
+  /** `2/8`; absent if it is not a shard. */
+  readonly shard?: string;
+  /** Absent if it has none. */
+  readonly scenarios?: readonly IndexedScenario[];
   /** The longest run time that it may generate. */
   readonly runTimeUs?: number;
   readonly outcomes: readonly (readonly [outcome: string, count: number])[];
@@ -109,4 +118,9 @@ export interface IndexedSoak extends Indexed {
   /** Its page, or the text of an older soak; empty if it has neither. */
   readonly summary: string;
   readonly folder: string;
+}
+
+export interface IndexedScenario
+  extends Pick<ScenarioResult, 'name' | 'verdict' | 'cause' | 'target'> {
+  readonly combinations: readonly Pick<CombinationResult, 'range' | 'seeds'>[];
 }

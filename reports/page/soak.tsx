@@ -1,4 +1,5 @@
 /** The page of a soak: a strip of its seeds and each distinct failure, then cases and coverage. */
+
 import type { JSX } from 'preact';
 import type { SoakPageData } from '../model/soak-page.ts';
 import { tileRows } from '../summary/result-tiles.ts';
@@ -14,6 +15,7 @@ import { RunningNote } from './parts/running-note.tsx';
 import { Shell } from './parts/shell.tsx';
 import { Terms } from './parts/terms.tsx';
 import { ResultTiles } from './parts/tiles.tsx';
+import { Scenarios } from './soak/scenarios.tsx';
 import { SeedStrip } from './soak/seed-strip.tsx';
 import { Cases, FinishedSeeds, RunningSeeds } from './soak/seed-tables.tsx';
 import { SoakFailures, SoakNotes } from './soak/soak-failures.tsx';
@@ -48,9 +50,11 @@ function Page(soak: SoakPageData): JSX.Element {
 }
 
 /** The strip of seeds has the counts, so the headline does not repeat them. */
-function headlineWithoutHarm({ verdict, running, cases }: SoakPageData): string {
+function headlineWithoutHarm({ verdict, running, cases, scenarios = [] }: SoakPageData): string {
   if (verdict === 'invalid') return 'a check was violated';
   if (running !== undefined) return 'no violation so far';
+  const open = scenarios.find((one) => one.verdict === 'unknown');
+  if (open !== undefined) return `scenario ${open.name}: ${open.cause}`;
   if (verdict === 'unknown') return 'the soak has no verdict';
   const areAllValid = cases.every((one) => one.verdict === 'valid');
   return areAllValid ? 'every seed passed' : `${NO_VIOLATION}, but not every seed has a verdict`;
@@ -63,6 +67,7 @@ function Summary(soak: SoakPageData): JSX.Element {
     <>
       <SeedStrip {...soak} />
       <SoakFailures {...soak} />
+      <Scenarios {...soak} />
       <SoakNotes {...soak} />
       {running && <RunningSeeds seeds={running.seeds} />}
       <ResultTiles tiles={tiles} />

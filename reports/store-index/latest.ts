@@ -8,6 +8,7 @@ import { harmsOfRun } from '../failures/of-run.ts';
 import { addHarms, worstFailureFirst } from '../failures/rank.ts';
 import type { FailureGroup, HarmSummary, ShownFailure } from '../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
+import { describeScenarios } from '../text/scenario-table.ts';
 
 const WORST_FIRST: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 
@@ -34,8 +35,7 @@ export interface LatestResults {
 
 /** Selects the soaks and standalone runs of the last night; undefined if the store is empty. */
 export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined {
-  const current = soaks.filter((soak, at) => !soaks.slice(0, at).some((one) => repeats(one, soak)));
-  const all = [...current, ...runs.filter(({ soak }) => soak === '')];
+  const all = [...currentSoaks(soaks), ...runs.filter(({ soak }) => soak === '')];
   const [newest] = all.toSorted((a, b) => startOf(b) - startOf(a));
   if (newest === undefined) return undefined;
   const results = all.filter((result) => isSameNight(result, newest)).sort(worstResultFirst);
@@ -51,10 +51,32 @@ export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined
   return { verdict, headline, since, failures, earlierSoaks, harms, lead, results };
 }
 
-/** A soak that is run again supersedes the earlier one. One run of CI repeats none of its soaks. */
+/** Leaves out each soak that a later one of its night supersedes. They are given newest first. */
+export function currentSoaks(soaks: readonly IndexedSoak[]): IndexedSoak[] {
+  return soaks.filter(
+    (soak, at) =>
+      !soaks.slice(0, at).some((later) => repeats(later, soak) && isSameNight(later, soak)),
+  );
+}
+
+/**
+ * Only a repetition supersedes a soak: it has the same settings and seeds, and has got at least as
+ * far. A merged soak supersedes its shards in the same way.
+ */
 function repeats(later: IndexedSoak, soak: IndexedSoak): boolean {
-  if (soak.ciRun !== undefined && soak.ciRun === later.ciRun) return false;
-  return later.case === soak.case && later.runTimeUs === soak.runTimeUs;
+  const { planDigest, shard } = later;
+  if (planDigest === undefined || planDigest !== soak.planDigest) return false;
+  // An unknown result does not show that a failure is gone.
+  if (later.verdict === 'unknown' && soak.verdict === 'invalid') return false;
+  if (shard === undefined && soak.shard !== undefined) return later.verdict !== 'unknown';
+  const done = finishedSeeds(later);
+  return shard === soak.shard && finishedSeeds(soak).every((seeds, at) => seeds <= (done[at] ?? 0));
+}
+
+/** Of each combination, or of the whole soak if it has none. */
+function finishedSeeds({ scenarios, outcomes }: IndexedSoak): number[] {
+  const each = scenarios?.flatMap(({ combinations }) => combinations.map(({ seeds }) => seeds));
+  return each ?? [outcomes.reduce((sum, [, seeds]) => sum + seeds, 0)];
 }
 
 function startOf({ startedAt }: Result): number {
@@ -125,6 +147,8 @@ function mergeFailures(failures: readonly ShownFailure[]): ShownFailure[] {
 export function titleOf(result: Result): string {
   const on = result.tested ? ` on ${result.tested}` : '';
   if (!('seeds' in result)) return `${result.case}${on}, seed ${result.seed}`;
+  if (result.scenarios)
+    return `soak of ${describeScenarios(result.scenarios.map(({ name }) => name))}${on}`;
   return `soak of ${result.case === 'all' ? 'all cases' : result.case}${on}`;
 }
 

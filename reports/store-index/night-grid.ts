@@ -1,10 +1,12 @@
 /** The verdicts of a store by night and by job, for the top of its index. */
+
 import { groupBy } from '../../base/group-by.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { worst } from '../../rules/verdict.ts';
 import { isSameNight } from '../failures/night.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
+import { currentSoaks } from './latest.ts';
 
 type Result = IndexedRun | IndexedSoak;
 
@@ -36,14 +38,24 @@ export interface NightGrid {
 const NIGHTS_SHOWN = 30;
 
 export function nightGrid({ runs, soaks }: StoreIndex): NightGrid {
-  const results = [...soaks, ...runs.filter(({ soak }) => soak === '')];
+  const results = [...currentSoaks(soaks), ...runs.filter(({ soak }) => soak === '')];
   const nights = byNight(results).slice(0, NIGHTS_SHOWN);
-  const rows = [...groupBy(nights.flat(), jobOf).keys()].map((job) => {
-    const cells = nights.map((night) => worstOf(night.filter((one) => jobOf(one) === job)));
+  const parts = nights.map((night) => night.flatMap(byScenario));
+  const rows = [...groupBy(parts.flat(), jobOf).keys()].map((job) => {
+    const cells = parts.map((night) => worstOf(night.filter((one) => jobOf(one) === job)));
     const tested = cells.find(Boolean)?.tested ?? '';
     return { job, tested, cells: cells.reverse(), changes: changesOfTarget(cells) };
   });
   return { nights: nights.map(summarise).reverse(), rows };
+}
+
+/** A soak with scenarios has a row for each of them. */
+function byScenario(result: Result): Result[] {
+  if (!('seeds' in result) || result.scenarios === undefined) return [result];
+  return result.scenarios.map((one) => {
+    const { target: tested, verdict, cause } = one;
+    return { ...result, tested, verdict, cause, scenarios: [one] };
+  });
 }
 
 function changesOfTarget(cells: GridRow['cells']): number[] {
@@ -88,6 +100,7 @@ function summarise(results: readonly Result[]): GridNight {
 /** `soak of ledger, runs of up to 6 h`. The length tells apart two soaks of one case. */
 export function jobOf(result: Result): string {
   if (!('seeds' in result)) return `runs of ${result.case}`;
+  if (result.scenarios) return result.scenarios.map(({ name }) => name).join(', ');
   const length = result.runTimeUs === undefined ? '' : `, runs of up to ${span(result.runTimeUs)}`;
   return `soak of ${result.case === 'all' ? 'all cases' : result.case}${length}`;
 }

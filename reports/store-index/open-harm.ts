@@ -38,9 +38,29 @@ export function openHarmOf(
 
 /** A later result that has the harm again counts itself. */
 function isCleared({ harm, result }: OpenHarm, later: readonly Result[]): boolean {
-  const repetitions = later.filter((one) => one.verdict !== 'unknown' && isSameTest(one, result));
+  const repetitions = later.flatMap(partsOf).filter(({ verdict }) => verdict !== 'unknown');
   const { seed = '', seeds = [seed] } = harm;
-  return seeds.every((failed) => repetitions.some((one) => hasRun(one, failed)));
+  return seeds.every((failed) => {
+    const test = partsOf(result).find((part) => hasRun(part, failed)) ?? result;
+    return repetitions.some((one) => isSameTest(one, test) && hasRun(one, failed));
+  });
+}
+
+/** Each combination of a scenario takes its own seeds in order, like a soak. */
+function partsOf(result: Result): Result[] {
+  if (!('seeds' in result) || result.scenarios === undefined) return [result];
+  return result.scenarios.flatMap((scenario) =>
+    scenario.combinations.map(({ range, seeds }): IndexedSoak => {
+      const { verdict } = scenario;
+      return {
+        ...result,
+        verdict,
+        seeds: range,
+        outcomes: [[verdict, seeds]],
+        scenarios: [scenario],
+      };
+    }),
+  );
 }
 
 function isSameTest(a: Result, b: Result): boolean {

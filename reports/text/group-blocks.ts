@@ -12,9 +12,10 @@ export function blockOfGroup(group: FailureGroup, earlierSoaks: number | undefin
   const { verdict, outcome, knownSince, harms } = group;
   const [worst] = harms;
   const what = worst ? describeHarm(worst.harm, worst.isExpected) : outcome;
-  const place = worst?.seed
+  const seeds = worst?.seed
     ? describeSeeds(worst.seeds ?? [worst.seed], worst.count)
     : describeSeeds(group.seeds, group.count);
+  const place = joined([group.scenarios?.join(', '), seeds], ', ');
   const title = joined([what, describeNovelty(knownSince, earlierSoaks)], ', ');
   return { ...tellGroup(group), verdict, title, place };
 }

@@ -1,6 +1,7 @@
 /** The set-up of a result, as a comparison lists it. */
+
 import { createHash } from 'node:crypto';
-import type { Template } from '../../nemesis/faults/fault.ts';
+import { isSpan, type PlanStep } from '../../nemesis/plan/nemesis-span.ts';
 import type { SetupEntry } from '../../reports/comparison/compare.ts';
 import type { ReportedSetting, Versions } from '../../reports/model/run-report.ts';
 import { CASE_SETTINGS } from '../settings/options.ts';
@@ -30,8 +31,10 @@ export function entriesOfSettings(settings: readonly ReportedSetting[]): SetupEn
 const FAULTS_NAMED = 2;
 
 /** `kill pd-leader, pause tikv-0, … (digest 1a2b3c4d)`. The digest covers times and parameters. */
-export function describeFaultPlan(faults: readonly Template[]): string {
-  const named = [...new Set(faults.map(({ fault, target }) => `${fault} ${target}`.trim()))];
+export function describeFaultPlan(faults: readonly PlanStep[]): string {
+  const nameOf = (step: PlanStep): string =>
+    isSpan(step) ? step.nemesis : `${step.fault} ${step.target}`.trim();
+  const named = [...new Set(faults.map(nameOf))];
   const shown = named.length > FAULTS_NAMED ? [...named.slice(0, FAULTS_NAMED), '…'] : named;
   const digest = createHash('sha256').update(JSON.stringify(faults, sortKeys)).digest('hex');
   return faults.length === 0 ? 'empty' : `${shown.join(', ')} (digest ${digest.slice(0, 8)})`;

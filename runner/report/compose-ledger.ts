@@ -15,7 +15,7 @@ import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { hasSetting, type RunOptions } from '../settings/options.ts';
-import { replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { replayCommand, shortCommand, shownSettings } from '../settings/replay-command.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { FILES, foldersIn, RunFolder } from '../store/run-folder.ts';
 
@@ -48,7 +48,7 @@ export function fromReachedAge(options: RunOptions, result: PhasesResult): NextC
     runTimeUs: options.runTimeUs - ranUs,
     caseOverrides: { ...options.caseOverrides, ledgerAgeUs: ledgerAgeUs + ranUs },
   };
-  return [{ purpose: FROM_REACHED_AGE, command: replayCommand(rest, FILES.plan) }];
+  return [{ purpose: FROM_REACHED_AGE, command: shortCommand(rest, FILES.plan) }];
 }
 
 /** A simulated run on the version of the issue, if the quota has cancelled a verification. */
@@ -66,7 +66,7 @@ export function onIssueVersion(
   const hasAll = shownSettings(options).every(
     ({ name }) => hasSetting(profile, name) && name !== 'txnStyles',
   );
-  return hasAll ? [{ purpose, command: replayCommand(withIssueVersion(options), planFile) }] : [];
+  return hasAll ? [{ purpose, command: shortCommand(withIssueVersion(options), planFile) }] : [];
 }
 
 function withIssueVersion(options: RunOptions): RunOptions {

@@ -1,8 +1,6 @@
 import type { RawFlags } from './parse-flags.ts';
 import type { RunLengthFlags } from './run-length-flags.ts';
 
-export const DEFAULT_CASE = 'ledger';
-
 export interface OutputFlags {
   readonly json?: true;
   readonly quiet?: true;
@@ -19,4 +17,6 @@ export type RunCommandFlags = RawFlags &
     /** `false`: read no configuration file, not even the default one. */
     readonly config?: string | false;
     readonly plan?: string;
+    readonly nemesis?: string;
+    readonly scenario?: string;
   };

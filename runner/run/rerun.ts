@@ -3,6 +3,7 @@ import type { EarlyEndReason, RunSummary } from '../../reports/model/run-summary
 import { oneLine } from '../../reports/terminal/terminal.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
+import { composeCounters } from '../report/compose-counters.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import type { RunStatus } from '../store/run-status.ts';
@@ -46,7 +47,9 @@ export async function rerun(
   const observer = { ...UNWATCHED, step: progress.update.bind(progress), stopping };
   const input = assemble(options, observer, drain, kind);
   const stopReason = stopReasonOf(saved);
-  const { checks, hash, events } = await runPhasesOnNode(input, { stopReason });
+  const result = await runPhasesOnNode(input, { stopReason });
+  const { hash, events } = result;
+  const { checks } = composeCounters(result, options);
   progress.done();
   const times = failuresIn(checks, 0).flatMap(({ atUs }) => atUs ?? []);
   return {

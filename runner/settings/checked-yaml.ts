@@ -1,4 +1,4 @@
-import { type Document, isMap, isNode } from 'yaml';
+import { type Document, isMap, isNode, isSeq } from 'yaml';
 import * as z from 'zod';
 import { clipped, listProblems, MAX_PROBLEMS, parseYaml } from './parse-yaml.ts';
 import { expectedFor, readScalar, type Scalar, suggestionFor } from './scalar.ts';
@@ -11,13 +11,18 @@ import { expectedFor, readScalar, type Scalar, suggestionFor } from './scalar.ts
 /** A location in a document: map keys and list indices. */
 type Path = readonly PropertyKey[];
 
-/** The schema of a value that is written as a plain scalar. */
-export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
+/**
+ * The schema of a value that is written as a plain scalar.
+ *
+ * @param hintForList ends the message about a list in its place
+ */
+export function scalarSchema<T>(scalar: Scalar<T>, hintForList = ''): z.ZodType<T> {
   return z.unknown().transform((value, context): T => {
     const isScalar = ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
     const parsed = isScalar ? readScalar(scalar, String(value)) : undefined;
     if (parsed !== undefined) return parsed;
-    const hint = isScalar ? suggestionFor(scalar, String(value)) : '';
+    const otherHint = Array.isArray(value) ? hintForList : '';
+    const hint = isScalar ? suggestionFor(scalar, String(value)) : otherHint;
     const message = `expected ${isScalar ? expectedFor(scalar, String(value)) : scalar.expected}, got ${show(value)}${hint}`;
     context.issues.push({ code: 'custom', message, input: value });
     return z.NEVER;
@@ -59,7 +64,7 @@ export interface CheckedYaml<T> {
   locate(path: Path, message: string): string;
 }
 
-type SuggestKey = (unknown: string) => string | undefined;
+type SuggestKey = (unknown: string, parent: Path) => string | undefined;
 
 function explain(
   issue: z.core.$ZodIssue,
@@ -71,7 +76,7 @@ function explain(
   if (issue.code === 'unrecognized_keys') {
     const known = keysAt(schema, path).join(', ');
     return issue.keys.map((key, index) => {
-      const near = index < MAX_PROBLEMS ? suggest(clipped(key)) : undefined;
+      const near = index < MAX_PROBLEMS ? suggest(clipped(key), path) : undefined;
       const hint = near ?? `expected one of ${known}`;
       return { path: [...path, key], message: `unknown key "${clipped(key)}": ${hint}` };
     });
@@ -106,15 +111,23 @@ function unwrapped(schema: unknown): unknown {
   return isWrapped ? unwrapped(schema.unwrap()) : schema;
 }
 
-/** The offset of a path's key, of its value in a list, or else of its parent. */
+/** The offset of a path's key, of its value in a list, or else of its nearest parent. */
 function offsetOf(document: Document, path: Path): number {
-  const parent = path.length <= 1 ? document.contents : document.getIn(path.slice(0, -1), true);
-  const pair = isMap(parent)
-    ? parent.items.find(({ key }) => isNode(key) && String(key) === String(path.at(-1)))
-    : undefined;
-  const value = path.length === 0 ? document.contents : document.getIn(path, true);
-  const place = [pair?.key, value, parent].find((node) => isNode(node) && node.range);
-  return isNode(place) && place.range ? place.range[0] : 0;
+  let node: unknown = document.contents;
+  let offset = isNode(node) ? (node.range?.[0] ?? 0) : 0;
+  for (const step of path) {
+    // A key such as `2027` is a number in the document, and text in the path.
+    const pair = isMap(node)
+      ? node.items.find(({ key }) => String(key) === String(step))
+      : undefined;
+    const child = isSeq(node) && typeof step === 'number' ? node.items[step] : pair?.value;
+    const place = pair?.key ?? child;
+    // A schema may add a level that the file leaves out, as for a plan that is only a list.
+    if (!isNode(place)) continue;
+    offset = place.range?.[0] ?? offset;
+    node = child;
+  }
+  return offset;
 }
 
 function dotted(path: Path): string {

@@ -3,11 +3,11 @@ import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { periodicKills } from '../../nemesis/application.ts';
-import type { Template } from '../../nemesis/faults/fault.ts';
 import { hittingWork } from '../../nemesis/in-flight.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { mixWithout } from '../../nemesis/mix.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
+import { faultsOfSpan, isSpan, type PlanStep } from '../../nemesis/plan/nemesis-span.ts';
 import {
   type FaultPlan,
   type FaultSource,
@@ -57,10 +57,15 @@ export function planUntil(options: RunOptions, untilUs: number): FaultPlan {
   return { faults: [...decidePlan(options).faults, ...generated].sort(inOrder) };
 }
 
-/** The plan that the faults of a file give for a run. Identical faults count once. */
-export function planFrom(templates: readonly Template[], options: RunOptions): FaultPlan {
-  const chance = requestOf(options, []);
-  const all = templates.flatMap((template) => expand(template, options.runTimeUs, chance));
+/** The plan that the steps of a file give for a run. Identical faults count once. */
+export function planFrom(steps: readonly PlanStep[], options: RunOptions): FaultPlan {
+  const request = requestOf(options, []);
+  const all = steps.flatMap((step) => {
+    if (!isSpan(step)) return expand(step, options.runTimeUs, request);
+    const nemesis = findNemesis(step.nemesis);
+    if (nemesis === undefined) throw new UsageError(`unknown nemesis "${step.nemesis}"`);
+    return faultsOfSpan(step, nemesis, request);
+  });
   const distinct = new Map(all.map((fault) => [JSON.stringify(fault), fault]));
   return { faults: [...distinct.values()].sort(inOrder) };
 }

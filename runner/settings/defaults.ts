@@ -5,6 +5,8 @@ import type { Settings } from './settings.ts';
 import { targetOf } from './target.ts';
 import { DEFAULT_PROFILE } from './tidb-version.ts';
 
+export const DEFAULT_CASE = 'ledger';
+
 /** Defaults of all settings but the seed, which is random unless it is given. */
 export const DEFAULTS = {
   // Long enough for about 30 kills, and takes under a minute of wall time.

@@ -134,6 +134,16 @@ export interface RunOptions extends NamedEvidence {
   readonly application?: Deployment;
   /** An explicit plan; absent: generated from the nemeses and the seed. */
   readonly plan?: FaultPlan;
+  /** The scenario that `run` was given, from which the result's commands start. */
+  readonly scenario?: NamedScenario;
+}
+
+export interface NamedScenario {
+  readonly name: string;
+  /** The value of `--config`. */
+  readonly config?: string;
+  /** The settings of a run with only its name, as flags. */
+  readonly flags: Readonly<Record<string, string>>;
 }
 
 /** The settings that reach a run's options, by a field of their own or in a group. */
@@ -330,7 +340,7 @@ export function topologyFor(options: RunOptions): Topology {
 }
 
 /** Names of the options that a case takes. Throws a `UsageError` for a case that does not exist. */
-function settingsOfCase(name: string): (keyof CaseOverrides)[] {
+export function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   const takes = isForeign(name) ? OPTIONS_OF_DEFINED : kindNamed(name)?.takes;
   if (takes === undefined) throw unknownName('case', name, Object.keys(CASES));
   return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
@@ -338,18 +348,21 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
 
 /** The settings of a file that apply to a target: it may have been written for another. */
 export function settingsFor(target: RunTarget, file: Settings): Settings {
-  const { name, faults, refusedSettings, ownSizes, topology } = target;
+  const { name, refusedSettings, ownSizes, topology } = target;
   const isForIt = file.target === name;
   const hasOwnSizes = isForIt || (file.target === undefined && topology === 'flags');
-  // An existing cluster gets only the faults that were configured for it.
-  const withoutFaults = faults === 'none' || (faults === 'on request' && !isForIt);
   return without(file, [
     ...refusedSettings,
     ...(topology === 'flags' ? [] : NODE_COUNTS),
     ...(hasOwnSizes ? [] : ownSizes),
     ...(isForIt || file.target === undefined ? [] : EVIDENCE_SETTINGS),
-    ...(withoutFaults ? ['nemeses', 'nemesisMode'] : []),
+    ...(takesFaultsOf(target, file) ? [] : ['nemeses', 'nemesisMode']),
   ]);
+}
+
+/** An existing cluster gets only the faults that were configured for it. */
+export function takesFaultsOf({ name, faults }: RunTarget, file: Settings): boolean {
+  return faults !== 'none' && (faults !== 'on request' || file.target === name);
 }
 
 export function without(settings: Settings, names: readonly string[]): Settings {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { parseConfig } from './config.ts';
+import { parseConfig } from '../scenarios/config.ts';
 import { readText } from './read-text.ts';
 
 const TEXT = 'out: Läufe\n';

@@ -4,7 +4,7 @@ import { formatByteSize } from '../../base/size.ts';
 import { formatMemoryMix, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
-import type { RunOptions } from './options.ts';
+import type { NamedScenario, RunOptions } from './options.ts';
 import { portable, portablePath } from './project-path.ts';
 import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
 import { formatScale } from './scalar.ts';
@@ -31,6 +31,33 @@ export function replayCommand(given: RunOptions, planFile: string): string {
     plan: plan === undefined ? undefined : portablePath(planFile),
     'no-config': true,
   });
+}
+
+/** @param alone the options of a run with only `--scenario` */
+export function namedScenario(
+  name: string,
+  config: string | false | undefined,
+  alone: RunOptions,
+): NamedScenario {
+  const { seed: _, ...flags } = flagsOf(alone);
+  return { name, ...(config && { config }), flags };
+}
+
+/** Like {@link replayCommand}, but a run of a scenario needs only the flags that differ from it. */
+export function shortCommand(options: RunOptions, planFile: string): string {
+  const { scenario, stopAtUs } = options;
+  const own = flagsOf(options);
+  const isNameable = scenario && Object.keys(scenario.flags).every((flag) => flag in own);
+  if (!isNameable || stopAtUs !== undefined) return replayCommand(options, planFile);
+  const changed = Object.entries(own).filter(([flag, value]) => scenario.flags[flag] !== value);
+  const { name, config } = scenario;
+  return formatCommand('run', [], { config, scenario: name, ...Object.fromEntries(changed) });
+}
+
+function flagsOf(options: RunOptions): Record<string, string> {
+  return Object.fromEntries(
+    shownSettings(portable(options)).map(({ flag, value }) => [flag, value]),
+  );
 }
 
 /** Makes the path in a setting absolute. */

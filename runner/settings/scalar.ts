@@ -64,6 +64,12 @@ export function wholeNumber(min: number, max: number): Scalar<number> {
   };
 }
 
+/** Below 100%, so that a soak in which no seed passed can never be valid. */
+export const MAX_UNKNOWN: Scalar<number> = {
+  expected: 'a percentage below 100%, such as 0.1%',
+  parse: (text) => (/^\d{1,2}(\.\d{1,4})?%$/.test(text) ? Number.parseFloat(text) : undefined),
+};
+
 /** A rate per second. */
 export const RATE: Scalar<number> = {
   expected: 'a number greater than 0, such as 0.5',

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
-import { parseConfig } from './config.ts';
+import { parseConfig } from '../scenarios/config.ts';
 
 test.each(['run', 'soak'])('%s refuses a defect that would never begin', async (command) => {
   const flags = ['--no-config', '--run-time=1h', '--bug=mem.trackerLeak@2h'];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { parseConfig } from './config.ts';
+import { parseConfig } from '../scenarios/config.ts';
 import { resolveOptions } from './options.ts';
 import type { Settings } from './settings.ts';
 import { writeConfig } from './write-yaml.ts';

@@ -2,9 +2,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { CASES } from '../../cases/index.ts';
+import { ALL_CASES, CASES } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
-import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
@@ -14,7 +13,6 @@ import type { RunOptions } from '../settings/options.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../settings/settings.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { ALL_CASES } from './all-cases.ts';
 import { ROTATION } from './generate/rotation.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, NOT_GENERATED } from './swarm.ts';
@@ -59,7 +57,7 @@ describe('a soak of all cases', () => {
       (name) => (seen.get(name)?.size ?? 0) < 2,
     );
     // Their other value is the default, which is left out.
-    const switches = ['knownPanic', 'followerRead'];
+    const switches = ['followerRead'];
     const excused = [...Object.keys(NOT_GENERATED).filter((name) => name !== 'seed'), ...switches];
     expect(fixed.sort()).toEqual(excused.sort());
   });
@@ -76,37 +74,32 @@ describe('a soak of all cases', () => {
     },
   );
 
-  test('combines every case with every version, with a quota probe and with frequent GC', () => {
-    const combinations = (feature: (options: RunOptions) => unknown): number =>
-      new Set(all.filter(feature).map((options) => `${options.case} ${options.profile}`)).size;
-    const pairs = Object.keys(CASES).length * PROFILE_NAMES.length;
+  test('combines every case with a quota probe and with frequent GC', () => {
+    const cases = (feature: (options: RunOptions) => unknown): number =>
+      new Set(all.filter(feature).map((options) => options.case)).size;
     const exceedsQuotas = (options: RunOptions): boolean =>
       options.case === 'memory' || options.caseOverrides.quotaProbe === 'on';
-    expect(combinations(exceedsQuotas)).toBe(pairs);
-    expect(combinations(({ background }) => background?.gcLifeTimeUs)).toBe(pairs);
-    expect(combinations(({ caseOverrides }) => caseOverrides.memoryMix)).toBe(PROFILE_NAMES.length);
+    expect(cases(exceedsQuotas)).toBe(Object.keys(CASES).length);
+    expect(cases(({ background }) => background?.gcLifeTimeUs)).toBe(Object.keys(CASES).length);
+    expect(cases(({ caseOverrides }) => caseOverrides.memoryMix)).toBe(1);
   });
 
-  test('expects the known panic on older versions, in the command of the seed too', () => {
-    for (const options of all) {
-      const isExpected = replayCommand(options, '').includes('--known-panic=expect');
-      expect(isExpected).toBe(options.profile !== 'v8.5.0');
-    }
+  test('picks no version that is known to panic', () => {
+    expect(new Set(all.map(({ profile }) => profile))).toEqual(new Set(['v8.5.0']));
   });
 
-  test.each<Settings>([{ memQuotaBytes: 2 ** 24 }, { knownPanic: 'fail' }])(
-    'neither expects nor provokes the known panic with the pinned %o',
-    (pinned) => {
-      const swarm = { ...ANY.swarm, pins: { ...pinned, profile: 'v6.5.0' } } as const;
-      for (const seed of SEEDS.slice(0, 46)) {
-        const { case: name, memory, caseOverrides } = optionsOfSeed(seed, { ...ANY, swarm });
-        expect(name).not.toBe('memory');
-        expect(memory.knownPanic).not.toBe('expect');
-        expect(caseOverrides.quotaProbe).not.toBe('on');
-        expect(caseOverrides.memoryMix).toBeUndefined();
-      }
-    },
-  );
+  test('on such a version, accepts no panic, and provokes one only in the cases about memory', () => {
+    const probing = (pins: Settings): Set<string> => {
+      const swarm = { ...ANY.swarm, pins: { ...pins, profile: 'v6.5.0' } };
+      const runs = SEEDS.slice(0, 200).map((seed) => optionsOfSeed(seed, { ...ANY, swarm }));
+      for (const { memory } of runs) expect(memory.knownPanic).toBe(pins.knownPanic);
+      return new Set(
+        runs.flatMap((run) => (run.caseOverrides.quotaProbe === 'on' ? run.case : [])),
+      );
+    };
+    expect(probing({})).toEqual(new Set(['ledger']));
+    expect(probing({ knownPanic: 'expect' })).toContain('bank');
+  });
 
   test('respects pinned settings', () => {
     const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };

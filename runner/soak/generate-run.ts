@@ -3,25 +3,24 @@
  * generates raises `GENERATOR_VERSION`, so that a resumed soak can say that its seeds differ.
  */
 
-import { cancelsWithoutPanic } from '../../base/releases.ts';
-import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { ALL_CASES, type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
-import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
+import { aimsAtWork } from '../settings/defaults.ts';
 import { hasDimensions } from '../settings/dimensions.ts';
 import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
-import { ALL_CASES } from './all-cases.ts';
 import type { SoakPlan } from './folder/soak-folder.ts';
 import { generateBackground } from './generate/background.ts';
+import { generateCluster } from './generate/cluster.ts';
 import { withDimensions } from './generate/dimensions.ts';
 import { type Generated, type Streams, streamsOf, withPins } from './generate/draws.ts';
 import { generateFaults } from './generate/faults.ts';
 import { generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
 import { generateLongLedger } from './generate/long-ledger.ts';
-import { knownTo, pinsBreaches } from './generate/memory.ts';
+import { knownTo, mayBreachOn } from './generate/memory.ts';
 import { caseOfSeed } from './generate/rotation.ts';
 import { LONG_RUN_US } from './long-runs.ts';
 import { generateSettings, pick, type Swarm } from './swarm.ts';
@@ -48,11 +47,13 @@ export function optionsOfSeed(
   plan: SoakPlan,
   onTarget?: OptionsOnServers,
 ): RunOptions {
-  const options = generatedOptions(seed, plan, onTarget);
+  const options = generatedOptions(plan.swarm.fixedSeed ?? seed, plan, onTarget);
+  if (plan.swarm.faults === undefined) return options;
+  const { faults } = planFrom(plan.swarm.faults, options);
   // In a soak of all cases, those without a common table get the other faults of the plan.
   const keepsAll = plan.case !== ALL_CASES || hasDimensions(options.case);
-  const faults = plan.swarm.faults?.filter((fault) => keepsAll || !needsSchemaClient(fault));
-  return faults === undefined ? options : { ...options, plan: planFrom(faults, options) };
+  const kept = keepsAll ? faults : faults.filter((fault) => !needsSchemaClient(fault));
+  return { ...options, plan: { faults: kept } };
 }
 
 function generatedOptions(
@@ -84,7 +85,7 @@ function generateWithLoad(seed: string, swarm: Swarm, name: string): Settings {
   const stream = streamsOf(seed);
   const features = generateFeatures(stream, swarm, name as CaseName);
   const settings = withPins(generateLoad(seed, stream, swarm, features), swarm.pins);
-  return completed(seed, name, settings, swarm);
+  return completed(seed, name, settings);
 }
 
 /** Settings for a soak of one case. */
@@ -92,39 +93,39 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const { pins } = swarm;
   const { profile } = targetOf(pins).versionOf(pins.profile);
   const kind = kindNamed(name);
-  // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
   const isBuiltIn = kind !== undefined;
-  const mayBreach = cancelsWithoutPanic(profile) || (isBuiltIn && !pinsBreaches(pins));
+  const mayBreach = mayBreachOn(profile, name, pins);
   const base = { ...knownTo(profile, generateSettings(seed, swarm, mayBreach)), ...pins };
   const stream = streamsOf(seed);
   const isLedger = aimsAtWork({ ...pins, case: name });
   const settings = isLedger
     ? withPins(generateLedger(stream, base, swarm), pins)
     : { ...base, ...generateFaults(stream, base, swarm) };
+  // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
   if (!isBuiltIn) return settings;
+  // The preset's own defaults decide whether its quota probe runs.
+  if (isLedger && swarm.keepsPreset) return completed(seed, name, settings);
   const probes =
     mayBreach && (kind.capabilities?.probesQuota === true || stream('probe').chance(1, 2));
-  return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings }, swarm);
+  return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings });
 }
 
 function generateLedger(stream: Streams, base: Settings, swarm: Swarm): Generated {
   const isLong = (base.runTimeUs ?? 0) > LONG_RUN_US || Boolean(base.ledgerAgeUs);
   if (isLong && swarm.pins.preset === 'oom') return generateLongLedger(stream, base, swarm);
+  if (swarm.keepsPreset)
+    return { ...generateCluster(stream, base), ...generateFaults(stream, base, swarm) };
   const primaryKey = pick(stream('primary-key'), ['clustered', 'nonclustered']);
   return { ...base, ...generateFaults(stream, base, swarm), primaryKey };
 }
 
 /** Adds the settings that are generated for every built-in case. */
-function completed(seed: string, name: string, settings: Settings, { pins }: Swarm): Settings {
-  const { profile = DEFAULTS.profile, runTimeUs } = settings;
-  const isExpected = !cancelsWithoutPanic(profile) && !pinsBreaches(pins);
-  const added: Generated = {
-    ...generateBackground(
-      streamsOf(seed),
-      capabilitiesOf(name).verifiesTransfers ? settings : { runTimeUs },
-    ),
-    knownPanic: isExpected ? 'expect' : undefined,
-  };
+function completed(seed: string, name: string, settings: Settings): Settings {
+  const { runTimeUs } = settings;
+  const added = generateBackground(
+    streamsOf(seed),
+    capabilitiesOf(name).verifiesTransfers ? settings : { runTimeUs },
+  );
   // Only a pinned GC lifetime can be that short.
   return withPins(
     added,

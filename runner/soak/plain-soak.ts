@@ -1,7 +1,7 @@
+import { ALL_CASES } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
-import { ALL_CASES } from './all-cases.ts';
 import type { SoakPlan } from './folder/soak-folder.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION } from './swarm.ts';

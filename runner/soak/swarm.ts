@@ -2,8 +2,8 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { Template } from '../../nemesis/faults/fault.ts';
 import { findNemesis, NEMESES } from '../../nemesis/index.ts';
+import type { PlanStep } from '../../nemesis/plan/nemesis-span.ts';
 import { SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import type { ServerProduct } from '../settings/target.ts';
@@ -42,6 +42,8 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   expectedFindings: 'it only changes the verdict',
   required: 'it only changes the verdict',
   tidbSwitches: 'it only applies to a local cluster, where it is drawn unless it is set',
+  profile: 'the other simulated versions are known to panic',
+  knownPanic: 'only the user may accept a panic',
   onPanic: 'it only shortens a run that has already failed',
   search: 'the full search includes the basic one',
   out: 'it is a folder on this machine',
@@ -77,15 +79,19 @@ export interface Swarm {
   readonly cores?: number;
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
-  /** The faults of `--plan`, which replace the nemeses. */
-  readonly faults?: readonly Template[];
+  /** The steps of the plan, which replace the nemeses. */
+  readonly faults?: readonly PlanStep[];
+  /** The seed that a scenario has fixed, from which each of its runs is generated. */
+  readonly fixedSeed?: string;
+  /** Present in a scenario, whose ledger has the load and the memory settings of its preset. */
+  readonly keepsPreset?: true;
   /** The version of the generator that began the soak. It is absent for version 1. */
   readonly generatorVersion?: number;
 }
 
 /** The generator version of new soaks. A new nemesis raises it by its own declaration. */
 export const GENERATOR_VERSION: number = Math.max(
-  9,
+  10,
   ...NEMESES.map(({ generatorVersion }) => generatorVersion),
 );
 

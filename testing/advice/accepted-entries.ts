@@ -5,7 +5,7 @@ import { packageRoot } from '../../package-root.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { renderText } from '../../reports/text/text.ts';
 import { DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
-import { parseConfig } from '../../runner/settings/config.ts';
+import { parseConfig } from '../../runner/scenarios/config.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { reportInMemory } from '../runs/failure-in-memory.ts';
 

@@ -143,6 +143,7 @@ const LAYERS: readonly string[] = [
   'runner/report/',
   'runner/run/',
   'runner/worker/',
+  'runner/scenarios/',
   'runner/request/',
   'runner/shrink/',
   'runner/compare/',

@@ -10,18 +10,18 @@ function soak(cwd: string, flags: string) {
   return execa(process.execPath, [PROGRAM, ...args], { cwd, reject: false });
 }
 
-test('a soak that meets issue 32624 passes, says so first, and fails with the flag', async () => {
+test('a soak that meets issue 32624 fails, unless it expects the panic and says so first', async () => {
   const project = temporaryFolder();
   const ledger = 'ledger --scale 1/1024 --accounts 1500 --transfers-per-second 4 --ledger-age 20m';
   const flags = `${ledger} --run-time 30s --tidb-version v5.5.0-nightly --seeds 1`;
-  const met = '✓ valid: met the panic of issue 32624 as expected; to fail: --known-panic=fail';
-  const { exitCode, stdout } = await soak(project, `${flags} --folder night`);
+  const met = '✓ valid: met the panic of issue 32624 as expected';
+  const { exitCode, stdout } = await soak(project, `${flags} --known-panic=expect --folder night`);
   expect([exitCode, stdout.split('\n')[0]]).toEqual([0, met]);
   expect(stdout).toMatch(/^memory +\d+ quota breaches; \d+ panicked as expected/m);
   const junit = readFileSync(join(project, 'night', 'junit.xml'), 'utf8');
   expect(junit).toContain(met);
   expect(junit).not.toMatch(/memory +✓/);
-  expect((await soak(project, `${flags} --known-panic=fail`)).exitCode).toBe(1);
+  expect((await soak(project, flags)).exitCode).toBe(1);
 });
 
 test('corrupt data in a seed of generated SQL leaves the money conserved', async () => {

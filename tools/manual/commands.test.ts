@@ -6,7 +6,7 @@ import { readArguments } from '../../commands/flags/arguments.ts';
 import { packageRoot } from '../../package-root.ts';
 import { parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
-import { parseConfig } from '../../runner/settings/config.ts';
+import { parseConfig } from '../../runner/scenarios/config.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
 import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';

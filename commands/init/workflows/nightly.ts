@@ -1,5 +1,7 @@
-/** The frame of every nightly workflow: the history, the soaks, the summary and the issue. */
+/** The frame of every nightly workflow: the history, the soak, the summary and the issue. */
+import { quoted } from '../../../base/format-command.ts';
 import { ARTIFACT, ISSUE_SUBJECT } from '../../report/nights/night-text.ts';
+import type { NightToRun } from './nights.ts';
 import { type Installation, RESTORE_CACHE, SAVE_CACHE, UPLOAD } from './steps.ts';
 import {
   expression,
@@ -9,29 +11,20 @@ import {
   type WorkflowStep,
 } from './workflow.ts';
 
-export interface NightlySoak {
-  readonly comment?: string;
-  readonly name: string;
-  /** The id of its step, with which the name of its folder begins. */
-  readonly id: string;
-  /** The case and the flags. */
-  readonly args: string;
-  /** The time limit of its step; by hand, with the longest time that can be chosen. */
-  readonly minutes: { readonly scheduled: number; readonly byHand: number };
-}
-
 export interface NightlyPlan {
   readonly comment: string;
   readonly installation: Installation;
   readonly env: NonNullable<WorkflowJob['env']>;
-  /** The wall times that a run by hand may choose, starting with that of a scheduled one. */
-  readonly times: { readonly of: string; readonly options: readonly string[] };
+  readonly night: NightToRun;
   /** They run after the history has been restored. */
   readonly preparation: readonly WorkflowStep[];
-  /** Further files that the next night needs. */
+  /** Further files of the results folder that the next night needs. */
   readonly history?: readonly string[];
-  readonly soaks: readonly NightlySoak[];
-  /** The time limit for all steps that are not soaks. */
+  /** Of the soak, besides those that every night has. */
+  readonly flags: readonly string[];
+  /** What the soak may need beyond its usual time. */
+  readonly spareMinutes: number;
+  /** The time limit for all other steps. */
   readonly otherMinutes: number;
 }
 
@@ -41,21 +34,22 @@ const NOT_CANCELLED = '!cancelled()';
 /** A new name would lose the histories of existing workflows. */
 const HISTORY_PREFIX = 'wavetank-history-';
 
-/** The seeds of one soak. Each night has a million, more than it can finish. */
-export function seedsOfNight(first: string, last: string): string {
-  return expression(`inputs.seeds || format('{0}${first}..{0}${last}', github.run_number)`);
-}
+/** Each night has a million seeds of its own, more than it can finish. */
+const SEEDS = expression("inputs.seeds || format('{0}000000..', github.run_number)");
+
+/** The shell leaves out the flag if the variable is empty. */
+const FOR_IF_GIVEN = `\${SOAK_FOR:+"--for=$SOAK_FOR"}`;
 
 export function nightlyWorkflow(plan: NightlyPlan): Workflow {
-  const { of, options } = plan.times;
   const inputs = {
-    seeds: { description: 'seeds, such as 7 or 1..1000 (empty for new ones)' },
-    for: { description: `wall time of ${of}`, type: 'choice', options, default: options[0] },
+    seeds: { description: 'seeds, such as 1..1000 (empty for new ones)' },
+    for: { description: 'wall time of the soak, such as 2h (empty for that of the scenarios)' },
   };
   return {
     comment: `${plan.comment}
-In a public repository, GitHub disables the schedule after 60 days without activity.
-The settings in harness.config.yaml apply, except those that each seed generates.`,
+If you give the scenarios more time, raise both values of timeout-minutes.
+GitHub runs a schedule only on the default branch. It is off in a new fork, and in a public
+repository after 60 days without activity.`,
     name: 'wavetank nightly',
     on: { schedule: [{ cron: '17 2 * * *' }], workflow_dispatch: { inputs } },
     concurrency: { group: expression('github.workflow'), 'cancel-in-progress': false },
@@ -63,17 +57,41 @@ The settings in harness.config.yaml apply, except those that each seed generates
   };
 }
 
-function timeLimit({ scheduled, byHand }: NightlySoak['minutes']): number | string {
-  return scheduled === byHand ? scheduled : expression(`inputs.for && ${byHand} || ${scheduled}`);
+/** A run by hand may have any time, so it gets all that GitHub allows. */
+function timeLimit(scheduled: number, most: number): number | string {
+  return scheduled >= most ? most : expression(`inputs.for && ${most} || ${scheduled}`);
+}
+
+function soakStep({
+  installation,
+  night,
+  flags,
+  spareMinutes,
+  otherMinutes,
+}: NightlyPlan): WorkflowStep {
+  const { scenarios, minutes, target, out } = night;
+  const words = [
+    ...(target === undefined ? [] : [`--target ${target}`]),
+    ...flags,
+    '--seeds "$SEEDS"',
+    scenarios.length > 0 ? FOR_IF_GIVEN : '--for "$SOAK_FOR" --max-unknown 0.1%',
+    `--night --out ${quoted(out)} --folder ${quoted(out)}/soak/night-"$NIGHT"`,
+  ];
+  const usual = scenarios.length > 0 ? '' : ` || '${minutes}m'`;
+  return {
+    comment: 'On a laptop or in another CI, "wavetank soak" runs the same night.',
+    name: 'soak',
+    id: 'soak',
+    'timeout-minutes': timeLimit(minutes + spareMinutes, MOST_JOB_MINUTES - otherMinutes),
+    env: { SEEDS, SOAK_FOR: expression(`inputs.for${usual}`) },
+    run: `${installation.wavetank} soak ${words.join(' ')}`,
+  };
 }
 
 function soakJob(plan: NightlyPlan): WorkflowJob {
-  const { installation, soaks, history = [] } = plan;
+  const { installation, night, spareMinutes, otherMinutes, history = [] } = plan;
   const { wavetank } = installation;
-  const total = (kind: keyof NightlySoak['minutes']): number => {
-    const needed = soaks.reduce((sum, { minutes }) => sum + minutes[kind], plan.otherMinutes);
-    return Math.min(needed, MOST_JOB_MINUTES);
-  };
+  const { out } = night;
   const cache = { path: expression('env.HISTORY'), key: expression('env.HISTORY_KEY') };
   const preparation = [
     { uses: RESTORE_CACHE, with: { ...cache, 'restore-keys': HISTORY_PREFIX } },
@@ -81,15 +99,13 @@ function soakJob(plan: NightlyPlan): WorkflowJob {
       comment: 'A re-run also deletes the result of its earlier attempt.',
       name: 'keep 14 days of history',
       id: 'history',
-      run: `${wavetank} report --prune 14d --out store`,
+      run: `${wavetank} report --prune 14d --out ${quoted(out)}`,
     },
     ...plan.preparation,
   ];
-  // One soak that fails must not skip the next, but a failed preparation skips them all.
-  const isPrepared = `${NOT_CANCELLED} && steps.${soaks[0]?.id}.outcome != 'skipped'`;
   return {
     'runs-on': RUNNER,
-    'timeout-minutes': timeLimit({ scheduled: total('scheduled'), byHand: total('byHand') }),
+    'timeout-minutes': timeLimit(night.minutes + spareMinutes + otherMinutes, MOST_JOB_MINUTES),
     outputs: {
       title: expression('steps.summary.outputs.title'),
       body: expression('steps.summary.outputs.body'),
@@ -98,19 +114,14 @@ function soakJob(plan: NightlyPlan): WorkflowJob {
     env: {
       NIGHT: expression('github.run_number'),
       ...plan.env,
-      HISTORY: `${['store/soak/*/soak.json', 'store/soak/*/summary.*', ...history].join('\n')}\n`,
+      HISTORY: `${['soak/*/soak.json', 'soak/*/summary.*', ...history].map((file) => `${out}/${file}`).join('\n')}\n`,
       HISTORY_KEY: `${HISTORY_PREFIX}${expression('github.run_id')}-${expression('github.run_attempt')}`,
     },
     steps: [
       ...installation.steps,
       ...preparation,
-      ...soaks.map(({ args, minutes, ...step }, at) => ({
-        ...step,
-        ...(at > 0 && { if: expression(isPrepared) }),
-        'timeout-minutes': timeLimit(minutes),
-        run: `${wavetank} soak ${args} --night --out store --folder "store/soak/${step.id}-$NIGHT"`,
-      })),
-      ...publication(wavetank),
+      soakStep(plan),
+      ...publication(wavetank, out),
       {
         comment: 'Without the restored history, this would replace it with an empty one.',
         uses: SAVE_CACHE,
@@ -121,20 +132,20 @@ function soakJob(plan: NightlyPlan): WorkflowJob {
   };
 }
 
-function publication(wavetank: string): WorkflowStep[] {
+function publication(wavetank: string, out: string): WorkflowStep[] {
   const isInstalled = "steps.history.outcome != 'skipped'";
   return [
     {
       name: 'limit the size of the artifact',
       id: 'limit-artifact',
       if: `always() && ${isInstalled}`,
-      run: `${wavetank} report --max-size 60MB --out store`,
+      run: `${wavetank} report --max-size 60MB --out ${quoted(out)}`,
     },
     {
       uses: UPLOAD,
       id: 'upload',
       if: 'always()',
-      with: { name: ARTIFACT, path: 'store', 'retention-days': 7, overwrite: true },
+      with: { name: ARTIFACT, path: out, 'retention-days': 7, overwrite: true },
     },
     {
       uses: 'mikepenz/action-junit-report@v6',
@@ -142,7 +153,7 @@ function publication(wavetank: string): WorkflowStep[] {
       if: expression(NOT_CANCELLED),
       with: {
         check_name: 'wavetank seeds',
-        report_paths: `store/soak/*-${expression('github.run_number')}/junit.xml`,
+        report_paths: `${out}/soak/night-${expression('github.run_number')}/junit.xml`,
         job_summary: false,
       },
     },
@@ -151,7 +162,7 @@ function publication(wavetank: string): WorkflowStep[] {
       id: 'summary',
       if: `always() && ${isInstalled}`,
       env: { WAVETANK_STEPS: expression('toJSON(steps)') },
-      run: `${wavetank} report --night --out store`,
+      run: `${wavetank} report --night --out ${quoted(out)}`,
     },
   ];
 }
@@ -176,8 +187,10 @@ const NOTIFY: WorkflowJob = {
   },
   steps: [
     {
+      comment: 'This fails in a repository without issues, which must not fail a healthy night.',
       name: 'find the open issue',
       id: 'open',
+      'continue-on-error': expression("needs.soak.result == 'success'"),
       run: `gh issue list --search '"${ISSUE_SUBJECT}" in:title' --json number --jq '"issue=\\(.[0].number // "")"' >> "$GITHUB_OUTPUT"`,
     },
     {

@@ -1,7 +1,10 @@
 /** The workflows for a checkout of TiDB. Both compare its build with a base. */
+
+import { quoted } from '../../../base/format-command.ts';
 import { LAST_PASSED } from '../../report/nights/last-passed.ts';
 import { ARTIFACT } from '../../report/nights/night-text.ts';
-import { type NightlyPlan, seedsOfNight } from './nightly.ts';
+import type { NightlyPlan } from './nightly.ts';
+import type { NightToRun } from './nights.ts';
 import {
   INSTALL_WATCHMAKER,
   installServers,
@@ -23,7 +26,7 @@ const LABEL_MINUTES = 10;
 /** For two builds without a cache, and the other steps. */
 const BUILD_MINUTES = 90;
 /** A seed that begins just in time may wait an hour for its checks, and is then repeated. */
-const NIGHT_MINUTES = 260;
+const LAST_SEED_MINUTES = 195;
 
 const GO_CACHE_PREFIX = `wavetank-go-${PLATFORM}-`;
 const GO_CACHE = {
@@ -46,7 +49,12 @@ function builds(base: string): WorkflowStep[] {
       id: 'check-out-base',
       run: `git switch --detach "$(${base})"`,
     },
-    { id: 'build-base', run: `make server TARGET=${BASE_BINARY}` },
+    {
+      comment: 'setup-go has pinned the Go of the change, and the base may need a newer one.',
+      id: 'build-base',
+      env: { GOTOOLCHAIN: 'auto' },
+      run: `make server TARGET=${BASE_BINARY}`,
+    },
     { id: 'check-out-change', run: 'git switch --detach "$GITHUB_SHA"' },
     { id: 'build', run: 'make server' },
     { run: 'echo "$PWD/bin" >> "$GITHUB_PATH"' },
@@ -54,20 +62,20 @@ function builds(base: string): WorkflowStep[] {
 }
 
 /** @param tarball a pattern for Wavetank's tarball in the checkout */
-export function pullRequestWorkflow(tarball: string): Workflow {
+export function pullRequestWorkflow(tarball: string, out: string): Workflow {
   const { steps, wavetank } = withoutPackageJson(tarball);
   const search: WorkflowStep = {
     comment: 'Without PD and TiKV, TiDB runs on its embedded store.',
     name: 'search for regressions',
     'timeout-minutes': SEARCH_MINUTES + LABEL_MINUTES,
-    run: `${wavetank} run memory ${AGAINST_BASE} --for ${SEARCH_MINUTES}m --out store`,
+    run: `${wavetank} run memory ${AGAINST_BASE} --for ${SEARCH_MINUTES}m --out ${quoted(out)}`,
   };
   const upload: WorkflowStep = {
     uses: UPLOAD,
     if: 'always()',
     with: {
       name: ARTIFACT,
-      path: 'store\n!store/**/server-data\n',
+      path: `${out}\n!${out}/**/server-data\n`,
       'retention-days': 7,
       overwrite: true,
     },
@@ -97,22 +105,18 @@ It is safe for forks: it has no secret, its token can only read, and it saves no
 }
 
 /** @param version that of PD and TiKV, as TiUP names it */
-export function buildNight(tarball: string, version: string): NightlyPlan {
+export function buildNight(tarball: string, version: string, night: NightToRun): NightlyPlan {
   const installation = withoutPackageJson(tarball);
   return {
     comment: `Soaks this repository's tidb-server every night, on a cluster with TiUP's PD and TiKV, against
 the last commit that passed. TIDB_VERSION is the version of PD and TiKV.`,
     installation,
-    times: { of: 'the soak', options: ['1h', '20m', '2h'] },
-    env: {
-      TIDB_VERSION: version,
-      SEEDS: seedsOfNight('000000', '999999'),
-      SOAK_FOR: expression("inputs.for || '1h'"),
-    },
-    history: [`store/${LAST_PASSED}`],
+    night,
+    env: { TIDB_VERSION: version },
+    history: [LAST_PASSED],
     preparation: [
       ...installServers(['pd', 'tikv']),
-      ...builds(`${installation.wavetank} report --last-passed --out store`),
+      ...builds(`${installation.wavetank} report --last-passed --out ${quoted(night.out)}`),
       {
         comment: 'Pull requests restore this cache too.',
         uses: SAVE_CACHE,
@@ -121,14 +125,8 @@ the last commit that passed. TIDB_VERSION is the version of PD and TiKV.`,
       },
       ...INSTALL_WATCHMAKER,
     ],
-    soaks: [
-      {
-        name: 'soak against the base',
-        id: 'cluster',
-        args: `${AGAINST_BASE} --seeds "$SEEDS" --for "$SOAK_FOR" --max-unknown 0.1%`,
-        minutes: { scheduled: NIGHT_MINUTES, byHand: NIGHT_MINUTES },
-      },
-    ],
+    flags: [`--base ${BASE_BINARY}`],
+    spareMinutes: LAST_SEED_MINUTES,
     otherMinutes: BUILD_MINUTES,
   };
 }

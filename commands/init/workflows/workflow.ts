@@ -10,6 +10,7 @@ export interface WorkflowStep {
   readonly id?: string;
   readonly uses?: string;
   readonly if?: string;
+  readonly 'continue-on-error'?: string;
   readonly 'timeout-minutes'?: number | string;
   readonly with?: Values;
   readonly env?: Values;

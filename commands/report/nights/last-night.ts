@@ -54,7 +54,12 @@ function overviewOf(night: LatestResults): string {
     ...named,
     ...(hidden > 0 ? [`and ${counted(hidden, 'more cause')}`] : []),
     ...notSeenInNight(night).slice(0, FAILURES_SHOWN),
-    ...results.map((soak) => `${soak.name}, ${titleOf(soak)}: ${soak.cause}`),
+    ...results.flatMap((soak) => [
+      `${soak.name}, ${titleOf(soak)}: ${soak.cause}`,
+      ...('seeds' in soak ? (soak.scenarios ?? []) : []).map(
+        (one) => `${signed(one.verdict, one.name)}: ${one.cause}`,
+      ),
+    ]),
   ];
   return lines.map((line) => oneLine(line)).join('\n');
 }

@@ -1,5 +1,8 @@
 /** A night as a job summary, and as the title and the body of an issue. */
+
+import { quoted } from '../../../base/format-command.ts';
 import { codeBlock, folded, jobSummary, markdown } from '../../../reports/ci/github.ts';
+import { scenarioBlock } from '../../../reports/ci/scenario-block.ts';
 import { describeLead } from '../../../reports/failures/describe.ts';
 import { countNovelties } from '../../../reports/failures/novelty.ts';
 import { joined, shortened } from '../../../reports/terminal/terminal.ts';
@@ -39,6 +42,7 @@ export function textOfNight(night: Night): NightText {
     ...problemBlocks(night),
     soaks.length > 0 ? 'Soaks:' : '',
     soaks.slice(0, SOAKS_NAMED).map(soakLine).join('\n'),
+    scenarioBlock(soaks.flatMap(({ report }) => report.scenarios ?? [])),
     ...remarkBlocks(night),
   ];
   const otherSoaks = soaks.slice(SOAKS_NAMED).map(soakLine).join('\n');
@@ -111,21 +115,21 @@ function soakLine({ name, report, hasEnded }: NightSoak): string {
 function remarkBlocks({ results, soaks, trend, notes }: Night): string[] {
   const remarks = notes.filter(({ kind }) => kind === 'remark').map(({ text }) => markdown(text));
   if (results === undefined) return remarks;
-  const hasMetPanic = soaks.some(({ report }) => report.metKnownPanic);
+  const hasMetPanic = soaks.some(({ report }) => report.metKnownPanic && !report.scenarios);
   return [
     ...remarks,
-    hasMetPanic ? `This night ${KNOWN_ISSUE.met}. To fail for it, add \`--known-panic=fail\`.` : '',
+    hasMetPanic ? `This night ${KNOWN_ISSUE.met}.` : '',
     ...notSeenBlocks(notSeenInNight(results)),
     trend === undefined ? NO_HISTORY : markdown(`Trend: ${shortened(trend, TREND_CHARS)}.`),
   ];
 }
 
-function artifactBlock({ artifactUrl }: Night): string {
+function artifactBlock({ artifactUrl, out }: Night): string {
   const { GITHUB_RUN_ID: run } = process.env;
   if (artifactUrl === undefined || run === undefined) return '';
   return (
     `The reports are in [the artifact](${artifactUrl}); start with \`index.html\`. To use their ` +
-    `commands, run \`gh run download ${run} --name ${ARTIFACT} --dir store\` in a checkout of this commit.`
+    `commands, run \`gh run download ${run} --name ${ARTIFACT} --dir ${quoted(out)}\` in a checkout of this commit.`
   );
 }
 

@@ -32,10 +32,12 @@ export interface Night {
   readonly soaks: readonly NightSoak[];
   /** One sentence; absent without an earlier night. */
   readonly trend: string | undefined;
-  /** The ids of the steps that failed, except those of the soaks that say why. */
+  /** The ids of the steps that failed; empty if as many soaks have failed, which say why. */
   readonly failedSteps: readonly string[];
   readonly notes: readonly NightNote[];
   readonly artifactUrl: string | undefined;
+  /** The results folder. */
+  readonly out: string;
 }
 
 /** GitHub's `steps` context. */
@@ -68,13 +70,16 @@ export function readNight(out: string): Night {
   }));
   const results = latestOf({ runs: [], soaks: indexed.reverse() });
   const steps = readSteps();
-  const failedSteps = Object.entries(steps)
+  const failed = Object.entries(steps)
     .filter(([, { conclusion }]) => conclusion === 'failure' || conclusion === 'cancelled')
-    .map(([id]) => id)
-    .filter((id) => !soaks.some((soak) => isFailedSoakOf(id, soak)));
+    .map(([id]) => id);
+  const failedSoaks = soaks.filter(
+    ({ report, hasEnded }) => report.verdict !== 'valid' || !hasEnded,
+  );
+  const failedSteps = failed.length > failedSoaks.length ? failed : [];
   const notes = readNightNotes();
   const isComplete =
-    failedSteps.length === 0 &&
+    failed.length === 0 &&
     notes.every(({ kind }) => kind !== 'error') &&
     read.length === folders.length &&
     soaks.every(({ hasEnded }) => hasEnded);
@@ -93,6 +98,7 @@ export function readNight(out: string): Night {
       : undefined,
     failedSteps,
     notes,
+    out,
     artifactUrl: urls.find((url): url is string => typeof url === 'string' && url !== ''),
   };
 }
@@ -110,11 +116,6 @@ function stampOfNight(newest: SoakFolder | undefined): NightStamp {
 function readSteps(): z.infer<typeof STEPS> {
   const { WAVETANK_STEPS: text = '{}' } = process.env;
   return ifPossible(() => STEPS.parse(JSON.parse(text))) ?? {};
-}
-
-/** The step `short` writes the soak `short-42`. */
-function isFailedSoakOf(step: string, { name, report, hasEnded }: NightSoak): boolean {
-  return name.replace(/-\d+$/, '') === step && (report.verdict !== 'valid' || !hasEnded);
 }
 
 /** `--max-size` may have deleted the run since its soak ended. */

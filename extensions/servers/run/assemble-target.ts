@@ -25,7 +25,7 @@ import { sessionsOfCase } from '../observe/case-sessions.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 import { openWorld, type WorldRequest } from '../open-world.ts';
 import { type RealTarget, realTarget, withNodesOf } from '../real-target.ts';
-import { withFittedLoad, withKnownPanic } from '../start/settled-options.ts';
+import { withFittedLoad } from '../start/settled-options.ts';
 import { jobsFor, ONE_JOB, type SearchJobs } from './jobs.ts';
 import { RealPhases } from './real-phases.ts';
 
@@ -81,8 +81,7 @@ export async function assembleTarget(
       throw error;
     },
   );
-  const settled = isUnattended ? withKnownPanic(fitted, world.version) : fitted;
-  const options = jobs.count > 1 ? { ...settled, jobs: jobs.count } : settled;
+  const options = jobs.count > 1 ? { ...fitted, jobs: jobs.count } : fitted;
   const workload = caseOnServer(options, kind, world.version, world.source.room, true);
   if (onEmbeddedStore && world.version.hasEmbeddedStore)
     observer.say(`warning: ${onEmbeddedStore}`);

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { ALL_CASES } from '../../../cases/index.ts';
 import { NEMESES } from '../../../nemesis/index.ts';
 import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../../../runner/settings/options.ts';
-import { ALL_CASES } from '../../../runner/soak/all-cases.ts';
 import { optionsOfSeed } from '../../../runner/soak/generate-run.ts';
 import { GENERATOR_VERSION, type Swarm } from '../../../runner/soak/swarm.ts';
 import { REAL_RUNS, REAL_SEARCHES } from '../../../runner/soak/swarm-run-time.ts';

@@ -44,7 +44,7 @@ export async function supportedByServers(
   assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
   const possible = possibleOn(onServers, nemeses);
   const plan = decidePlan(
-    flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
+    pins.nemeses === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
   );
   const supported = { pins, nemeses: possible };
   if (target.place.kind !== 'local')

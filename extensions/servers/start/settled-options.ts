@@ -1,12 +1,10 @@
 /** The options that only the open servers can decide. A run saves them like explicit ones. */
 
-import { cancelsWithoutPanic } from '../../../base/releases.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { failureText } from '../../../cases/shared/responses.ts';
 import type { SessionSource } from '../../../cluster/shared/session.ts';
 import { RateSearch } from '../../../runner/phases/rate-search.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
-import type { ServerVersion } from '../connect/server-info.ts';
 import { describeLoad, fittedLoad, highestRate, needsFitting } from './fitted-load.ts';
 import { measureCapacity } from './measure-capacity.ts';
 
@@ -37,10 +35,4 @@ export async function withFittedLoad(
     return { fitted };
   const most = highestRate(capacity, options);
   return { fitted, rate: new RateSearch(load.transfersPerSecond, most, say) };
-}
-
-/** Before v7.6 every cancellation is a panic, so every seed of a soak would fail for it. */
-export function withKnownPanic(options: RunOptions, { product, name }: ServerVersion): RunOptions {
-  if (product !== 'TiDB' || cancelsWithoutPanic(name)) return options;
-  return { ...options, memory: { knownPanic: 'expect', ...options.memory } };
 }

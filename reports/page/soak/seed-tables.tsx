@@ -70,7 +70,11 @@ export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Ele
 const SEED_COLUMNS: Columns<PageSeed> = [
   ['outcome', 'tight', ({ verdict, outcome }) => <Badge verdict={verdict} label={outcome} />],
   ['seed', 'num', ({ seed, report }) => (report ? <a href={report}>{seed}</a> : seed)],
-  ['case', 'tight', (seed) => seed.case],
+  [
+    'case',
+    'tight',
+    (seed) => [seed.case, seed.scenario && <div class="soft">{seed.scenario}</div>],
+  ],
   ['target', 'tight', ({ target }) => target],
   [
     'cause and nemeses',

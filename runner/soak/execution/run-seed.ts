@@ -25,6 +25,8 @@ export interface SeedRequest {
   readonly keepPassing: boolean;
   /** Whether no seed has begun yet. If this one cannot, it throws the `UsageError` of its run. */
   readonly isFirst?: boolean;
+  /** Wall time after which a seed that is still waiting for a worker is withdrawn, in ms. */
+  readonly timeLeftMs?: number;
 }
 
 /** Runs seeds, in local worker processes or on other machines. */

@@ -4,8 +4,12 @@
  * result of each seed is appended to a log (`results-log.ts`), so that an interrupted soak can
  * resume and its report can be composed again (`soak-report.ts`).
  */
+
 import { setMaxListeners } from 'node:events';
+import { sum } from 'simple-statistics';
+import { counted } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
+import { span } from '../../../base/virtual-time.ts';
 import { causeKeyOf } from '../../../reports/failures/cause-key.ts';
 import type { RunningSeed } from '../../../reports/model/soak-page.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
@@ -17,24 +21,28 @@ import type { TaskLimits } from '../../worker/worker-process.ts';
 import { lockFolder } from '../folder/folder-lock.ts';
 import type { ResultsLog } from '../folder/results-log.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
-import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-folder.ts';
+import { SOAK_FILES } from '../folder/soak-folder.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import { RESULT_FORMAT } from '../read/log-lines.ts';
+import { type Entry, labelOfEntry, plansOf } from '../scenarios/planned.ts';
 import type { SeedEnd } from '../state/result-of-run.ts';
 import { endOf, readSoakState } from '../state/soak-state.ts';
 import { mayHaveUnloggedFailure } from '../state/unlogged-failures.ts';
 import type { SoakEnd } from '../summary/soak-end.ts';
 import { SoakSummary } from '../summary/soak-summary.ts';
 import { hasOtherGenerator } from '../swarm.ts';
+import { type Batch, type BatchRequest, batchesOf } from './batches.ts';
 import { recoverFinding, type SeedRunner } from './run-seed.ts';
 import { describeSeed } from './running-seeds.ts';
+import { runSchedule } from './schedule.ts';
 import type { SoakProgress } from './soak-progress.ts';
 
 /**
  * A soak runs many seeds, each with its own configuration, in worker processes.
  *
  * ```
- *   seeds ──▶ run-seed.ts, one per worker at a time ──▶ one line in the results log
+ *   batches.ts ──▶ schedule.ts ──▶ run-seed.ts, one per worker ──▶ one line in the results log
  * ```
  *
  * 1. Runs are isolated in worker processes, so that one that exhausts memory, hangs or crashes
@@ -56,23 +64,8 @@ import type { SoakProgress } from './soak-progress.ts';
  * branch from an interesting run would cost as much as a new seed, and vary less.
  */
 
-/** Wall time (ms) before which a seed is not cut short, so that short seeds always run in full. */
-export const LEAST_SEED_MS = 30_000;
-
 /** The seeds to run, the folder for them, and the limits. */
-export interface SoakRequest {
-  readonly folder: SoakFolder;
-  readonly seeds: readonly string[];
-  /** Number of seeds that run concurrently. */
-  readonly jobs: number;
-  /** Wall time limit for one run, in ms. */
-  readonly timeoutMs: number;
-  /** Wall time between asking a worker to stop and killing it, in ms. */
-  readonly graceMs?: number;
-  /** Wall time that a seed gets even if the soak's time is up, in ms. */
-  readonly leastSeedMs?: number;
-  /** Wall time that the checks may wait after a workload, in ms. */
-  readonly checksMs?: number;
+export interface SoakRequest extends BatchRequest {
   /** Wall time after which the soak ends, in ms; undefined: no limit. */
   readonly forMs: number | undefined;
   /** Whether the soak ends with its first failure. */
@@ -106,10 +99,11 @@ export interface SoakSoFar extends Pick<SoakEnd, 'summary' | 'wallSeconds'> {
 }
 
 interface SeedInProgress {
-  readonly startedMs: number;
+  /** When it may be cut short, in wall ms. */
+  readonly earliestEndMs: number;
   readonly finish: AbortController;
   state: RunningSeed;
-  timer?: NodeJS.Timeout;
+  cancelTimer?: () => void;
 }
 
 /**
@@ -137,8 +131,9 @@ class Soak {
   /** Number of failed runs in this session, by signature. */
   private readonly savedRuns = new Map<string, number>();
   private readonly running = new Map<string, SeedInProgress>();
+  /** The batches of which a seed has started in this session. */
+  private readonly begun = new Set<Batch>();
   private summary: SoakSummary | undefined;
-  private isTimeUp = false;
   private hasFirstFailure = false;
   private failure: { readonly error: unknown } | undefined = undefined;
 
@@ -163,37 +158,37 @@ class Soak {
   }
 
   async run(): Promise<LoggedEnd> {
-    const { seeds, jobs, progress, forMs = Number.POSITIVE_INFINITY, watch } = this.request;
+    const { seeds, progress, forMs, watch, now, stop } = this.request;
     await this.recoverResults().catch((error: unknown) => this.fail(error));
     const { log } = this;
     const { size: earlierSeeds, bytes: bytesBefore } = log;
-    const left = seeds.filter((seed) => !log.isFinal(seed));
     const before = this.summarySoFar();
     if (before.verdicts.invalid > 0) this.noteFailure({ verdict: 'invalid' });
-    progress.begin(before, left.length);
+    const batches = batchesOf(this.request, log, before);
+    progress.begin(before, sum(batches.map(({ size }) => size)));
     const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
-    const cancelDeadline = setLongTimeout(() => {
-      this.isTimeUp = true;
-      this.finishRunningSeeds();
-    }, forMs);
-    // One shared iterator: a promise for each of a million seeds would take a gigabyte.
-    const queue = left.values();
-    const lanes = Array.from({ length: jobs }, () => this.runQueue(queue));
+    const scheduled = runSchedule({
+      batches,
+      forMs,
+      now,
+      isStopped: () => this.end.signal.aborted || stop.aborted || this.hasFirstFailure,
+      run: (seed, batch, endsAtMs) => this.oneSeed(seed, batch, endsAtMs),
+    });
     const unwatch = watch?.(() => ({
       summary: this.summarySoFar(),
       wallSeconds: this.soakSeconds(),
       running: running(),
     }));
-    await Promise.all(lanes);
-    cancelDeadline();
+    await scheduled;
     unwatch?.();
     await this.request.runner.close();
     await this.addLateFailures().catch((error: unknown) => this.fail(error));
     progress.done();
     this.close();
+    const { plan } = this.request.folder.record;
     // Seeds finish in no fixed order, so the final totals are added up in the order of the seeds.
-    const summary = log.bytes === bytesBefore ? this.summarySoFar() : new SoakSummary(log);
-    const end = endOf(log, seeds, this.ending(left), summary);
+    const summary = log.bytes === bytesBefore ? this.summarySoFar() : new SoakSummary(log, plan);
+    const end = endOf(log, seeds, this.ending(batches), summary);
     return { ...end, log, earlierSeeds, wallSeconds: this.soakSeconds() };
   }
 
@@ -205,7 +200,7 @@ class Soak {
       // Beyond the state of the soak, this checks the history that a killed run has left.
       const isOpen = mayHaveUnloggedFailure(folder, log, seed);
       const found = isOpen ? await recoverFinding(folder.runsOf(seed)) : undefined;
-      if (found !== undefined) log.include(this.kept(found));
+      if (found !== undefined) log.include(this.kept(seed, found));
       else if (!log.get(seed)?.runDir) folder.removeRuns(seed);
     }
     log.flush();
@@ -215,12 +210,12 @@ class Soak {
   /** Logs the failures of a local cluster after the end of a valid seed. */
   private async addLateFailures(): Promise<void> {
     const { folder, progress } = this.request;
-    if (targetOf(folder.plan.swarm.pins).place.kind !== 'local') return;
+    if (!plansOf(folder.record.plan).some(isLocal)) return;
     for (const seed of folder.savedSeeds()) {
       const isOver = !this.running.has(seed) && this.log.get(seed)?.outcome === 'valid';
       const found = isOver ? await recoverFinding(folder.runsOf(seed)) : undefined;
       if (found === undefined) continue;
-      const result = this.kept(found);
+      const result = this.kept(seed, found);
       this.add(result);
       this.noteFailure(result);
       progress.say(`seed ${seed} failed after its end: ${oneLine(result.cause)}`);
@@ -235,7 +230,7 @@ class Soak {
   }
 
   private summarySoFar(): SoakSummary {
-    this.summary ??= new SoakSummary(this.log);
+    this.summary ??= new SoakSummary(this.log, this.request.folder.record.plan);
     return this.summary;
   }
 
@@ -248,16 +243,25 @@ class Soak {
     }
   }
 
-  /** @param left the seeds that this session had to run */
-  private ending(left: readonly string[]): Pick<SoakEnd, 'ending' | 'error'> {
+  /** @param batches what this session had to run */
+  private ending(batches: readonly Batch[]): Pick<SoakEnd, 'ending' | 'error'> {
     const { failure } = this;
     if (failure?.error instanceof StoreError) {
       return { ending: 'failed', error: failure.error.message };
     }
     if (failure !== undefined) throw failure.error;
-    if (left.every((seed) => this.log.isFinal(seed))) return { ending: 'complete' };
+    if (this.isComplete(batches)) return { ending: 'complete' };
     if (this.request.stop.aborted) return { ending: 'stopped' };
     return { ending: this.hasFirstFailure ? 'failure' : 'time' };
+  }
+
+  /** Every planned seed has its result, and each combination that runs for a time has had it. */
+  private isComplete(batches: readonly Batch[]): boolean {
+    const { seeds, stop } = this.request;
+    const wasCutOff = stop.aborted || this.hasFirstFailure;
+    const hasHadTime = ({ isTimed, entry }: Batch): boolean =>
+      !isTimed || (!wasCutOff && this.summarySoFar().combinations.has(entry?.index ?? -1));
+    return seeds.every((seed) => this.log.isFinal(seed)) && batches.every(hasHadTime);
   }
 
   /** Records the first error and stops the workers. */
@@ -266,25 +270,23 @@ class Soak {
     this.end.abort();
   }
 
-  private async runQueue(queue: Iterable<string>): Promise<void> {
-    for (const seed of queue) {
-      const isStopped = this.end.signal.aborted || this.request.stop.aborted;
-      if (isStopped || this.isPastDeadline() || this.hasFirstFailure) return;
-      await this.oneSeed(seed);
-    }
-  }
-
-  private async oneSeed(seed: string): Promise<void> {
+  private async oneSeed(seed: string, batch: Batch, endsAtMs: number): Promise<void> {
     const { progress, now } = this.request;
+    const isFirst = !this.begun.has(batch);
+    this.begun.add(batch);
+    if (isFirst && batch.entry)
+      progress.say(describeStart(batch.entry, batch.size, endsAtMs - now()));
     const running: SeedInProgress = {
-      startedMs: now(),
+      earliestEndMs: now() + batch.leastSeedMs,
       finish: new AbortController(),
       state: describeSeed(seed),
     };
     this.running.set(seed, running);
+    if (Number.isFinite(endsAtMs)) this.finishAt(running, endsAtMs);
     progress.started(seed);
     try {
-      const result = await this.resultOf(seed, this.limitsOf(seed, running));
+      const limits = this.limitsOf(seed, batch, running);
+      const result = await this.resultOf(seed, batch, limits, endsAtMs - now());
       if (result !== undefined) this.add(result);
       if (result?.runDir === '') this.request.folder.removeRuns(seed);
       if (result !== undefined) this.noteFailure(result);
@@ -293,13 +295,14 @@ class Soak {
     } catch (error) {
       this.fail(error);
     } finally {
-      clearTimeout(running.timer);
+      running.cancelTimer?.();
       this.running.delete(seed);
     }
   }
 
-  private limitsOf(seed: string, running: SeedInProgress): TaskLimits {
-    const { timeoutMs, graceMs, checksMs, kill, progress } = this.request;
+  private limitsOf(seed: string, batch: Batch, running: SeedInProgress): TaskLimits {
+    const { kill, progress } = this.request;
+    const { timeoutMs, graceMs, checksMs, plan } = batch;
     return {
       timeoutMs,
       graceMs,
@@ -311,7 +314,7 @@ class Soak {
         running.state = describeSeed(seed, part, run);
         progress.reached(running.state);
         // With a base, only the end of the seed tells whether a violation fails it.
-        const isFailure = this.request.folder.plan.swarm.pins.base === undefined;
+        const isFailure = plan.swarm.pins.base === undefined;
         if (isFailure && running.state.violations.length > 0)
           this.noteFailure({ verdict: 'invalid' });
       },
@@ -321,20 +324,14 @@ class Soak {
   private noteFailure({ verdict }: Pick<SeedResult, 'verdict'>): void {
     if (verdict !== 'invalid' || this.request.untilFailure !== true) return;
     this.hasFirstFailure = true;
-    this.finishRunningSeeds();
+    for (const running of this.running.values()) this.finishAt(running, 0);
   }
 
-  private finishRunningSeeds(): void {
-    const { leastSeedMs = LEAST_SEED_MS, now } = this.request;
-    for (const running of this.running.values()) {
-      const finish = (): void => running.finish.abort('wall-time' satisfies FinishReason);
-      running.timer ??= setTimeout(finish, Math.max(0, running.startedMs + leastSeedMs - now()));
-    }
-  }
-
-  private isPastDeadline(): boolean {
-    const { forMs, now } = this.request;
-    return this.isTimeUp || (forMs !== undefined && now() - this.startedMs >= forMs);
+  private finishAt(running: SeedInProgress, atMs: number): void {
+    running.cancelTimer?.();
+    const waitMs = Math.max(atMs, running.earliestEndMs) - this.request.now();
+    const finish = (): void => running.finish.abort('wall-time' satisfies FinishReason);
+    running.cancelTimer = setLongTimeout(finish, Math.max(0, waitMs));
   }
 
   private soakSeconds(): number {
@@ -342,13 +339,17 @@ class Soak {
   }
 
   /** Undefined if the seed was interrupted. */
-  private async resultOf(seed: string, limits: TaskLimits): Promise<SeedResult | undefined> {
+  private async resultOf(
+    seed: string,
+    { plan }: Batch,
+    limits: TaskLimits,
+    timeLeftMs: number,
+  ): Promise<SeedResult | undefined> {
     const { folder, keepPassing, runner, progress } = this.request;
-    const { plan } = folder;
     // Nothing has tried to start a local cluster before its first seed.
-    const isFirst = targetOf(plan.swarm.pins).place.kind === 'local' && this.log.size === 0;
+    const isFirst = isLocal(plan) && this.log.size === 0;
     const out = folder.runsOf(seed);
-    const end = await runner.run(seed, { plan, limits, keepPassing, out, isFirst });
+    const end = await runner.run(seed, { plan, limits, keepPassing, out, isFirst, timeLeftMs });
     if (end === undefined || wasCutTooShort(end)) {
       if (end !== undefined)
         progress.say(`seed ${seed} was cut too short to count: ${oneLine(end.cause)}`);
@@ -358,6 +359,7 @@ class Soak {
     // The workers of a queue may have another release.
     const ended = RESULT_FORMAT.upgrade(end, `the result of seed ${seed}`);
     const result = this.kept(
+      seed,
       hasOtherGenerator(plan.swarm) ? { ...ended, newerGenerator: true } : ended,
     );
     return keepPassing || this.shouldSave(result) ? result : { ...result, runDir: '' };
@@ -382,10 +384,20 @@ class Soak {
     return isWanted;
   }
 
-  private kept(end: SeedEnd): SeedResult {
+  /** @param seed its number in the soak, which differs from the run's if two scenarios fix one seed */
+  private kept(seed: string, end: SeedEnd): SeedResult {
     const runDir = this.request.folder.relative(end.runDir);
-    return { ...end, runDir, soakSeconds: this.soakSeconds() };
+    return { ...end, seed, runDir, soakSeconds: this.soakSeconds() };
   }
+}
+
+function isLocal({ swarm }: SoakPlan): boolean {
+  return targetOf(swarm.pins).place.kind === 'local';
+}
+
+function describeStart(entry: Entry, seeds: number, timeMs: number): string {
+  const time = `for ${span(Math.max(0, timeMs) * 1000)}`;
+  return `scenario ${labelOfEntry(entry)}, ${entry.scenario.isTimed ? time : counted(seeds, 'seed')}`;
 }
 
 /** An inconclusive run that was given only minutes says nothing about its seed. */

@@ -18,9 +18,15 @@ export function inProject(plan: SoakPlan, project: string): SoakPlan {
 
 /** The first difference between two plans: `case is "bank", not "ledger"`. */
 export function differenceOf(plan: SoakPlan, other: SoakPlan): string | undefined {
+  const [own = [], others = []] = [plan.scenarios, other.scenarios];
+  const names = new Set([...own, ...others].map(({ name }) => name));
+  const textOf = (all: SoakPlan['scenarios'], name: string): string =>
+    JSON.stringify(all?.find((one) => one.name === name));
+  const changed = [...names].find((name) => textOf(own, name) !== textOf(others, name));
+  if (changed !== undefined) return `scenario ${changed} differs`;
   const was: Readonly<Record<string, unknown>> = { ...plan, ...plan.swarm };
   const now: Readonly<Record<string, unknown>> = { ...other, ...other.swarm };
-  const differs = Object.keys(now).find(
+  const differs = Object.keys({ ...was, ...now }).find(
     (key) => key !== 'swarm' && JSON.stringify(was[key]) !== JSON.stringify(now[key]),
   );
   if (differs === undefined) return undefined;
@@ -28,8 +34,9 @@ export function differenceOf(plan: SoakPlan, other: SoakPlan): string | undefine
 }
 
 /** The source files of a plan, in the same order on every machine. */
-export function filesOf({ case: name, swarm }: SoakPlan): string[] {
-  return [name, ...(swarm.pins.nemeses ?? [])].filter(isCodeFile);
+export function filesOf({ case: name, swarm, scenarios = [] }: SoakPlan): string[] {
+  const plans = scenarios.flatMap(({ combinations }) => combinations.map(({ plan }) => plan));
+  return [name, ...(swarm.pins.nemeses ?? []), ...plans.flatMap(filesOf)].filter(isCodeFile);
 }
 
 /** Maps the source files of a plan on another machine to their paths on this one. */
@@ -43,5 +50,12 @@ export function withFiles(plan: SoakPlan, rename: (file: string) => string): Soa
   const { pins } = plan.swarm;
   const nemeses = pins.nemeses?.map(name);
   const swarm = { ...plan.swarm, pins: nemeses === undefined ? pins : { ...pins, nemeses } };
-  return { ...plan, case: name(plan.case), swarm };
+  const scenarios = plan.scenarios?.map((scenario) => ({
+    ...scenario,
+    combinations: scenario.combinations.map((one) => ({
+      ...one,
+      plan: withFiles(one.plan, rename),
+    })),
+  }));
+  return { ...plan, case: name(plan.case), swarm, ...(scenarios && { scenarios }) };
 }

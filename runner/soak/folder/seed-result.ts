@@ -24,6 +24,8 @@ export interface Reach {
 export interface SeedResult extends FailureAdvice {
   /** The seed as a decimal string. */
   readonly seed: string;
+  /** The name of its scenario. The log omits it, because it follows from the seed and the plan. */
+  readonly scenario?: string;
   /** How the run ended, such as `valid`, `invalid` or `hung`. */
   readonly outcome: SoakOutcome;
   /** Verdict on the database; `unknown` also for harness errors. */

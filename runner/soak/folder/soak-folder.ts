@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
+import type { SituationName } from '../../../rules/situations.ts';
 import { findSource } from '../../settings/project-path.ts';
 import {
   createFile,
@@ -21,6 +22,7 @@ import { StoreError } from '../../store/store-error.ts';
 import { versions } from '../../store/version.ts';
 import { RECORD_FORMAT, readSoakRecord } from '../read/record.ts';
 import { readSoakSummary } from '../read/summary.ts';
+import type { PlannedScenario } from '../scenarios/planned.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
 import type { Swarm } from '../swarm.ts';
 import type { Digests } from './digests.ts';
@@ -65,6 +67,10 @@ export interface SoakPlan {
   readonly swarm: Swarm;
   /** Whether each seed is run twice and the traces are compared. */
   readonly checkDeterminism: boolean;
+  /** The situations that must arise in one of its seeds. A scenario has its own list instead. */
+  readonly required?: readonly SituationName[];
+  /** If present, each seed has the plan of its combination; this one has what those share. */
+  readonly scenarios?: readonly PlannedScenario[];
 }
 
 /** Content of `soak.json`. */

@@ -6,18 +6,20 @@ const SEEDS_MAX = 1_000_000n;
 /** The seeds of a soak that ends with its time, its first failure, or an interrupt. */
 export const ENDLESS_SEEDS = `1..${SEEDS_MAX}`;
 
+/** The first and the last seed. */
+export type SeedInterval = readonly [from: bigint, to: bigint];
+
 /**
  * Seeds and inclusive ranges, separated by commas. Parses to the distinct seeds in the given order,
  * as canonical decimal strings.
  */
 export const SEED_RANGE: Scalar<readonly string[]> = {
-  expected: `seeds such as 7, 1..1000 or 1..10,42, at most ${SEEDS_MAX}`,
+  expected: `seeds such as 7, 1..1000, 5000.. or 1..10,42, at most ${SEEDS_MAX}`,
   parse(text) {
+    const intervals = rangesOf(text);
+    if (intervals === undefined) return undefined;
     const seeds = new Set<string>();
-    for (const part of text.split(',')) {
-      const range = rangeOf(part.trim());
-      if (range === undefined) return undefined;
-      const [from, to] = range;
+    for (const [from, to] of intervals) {
       if (to - from + BigInt(seeds.size) >= SEEDS_MAX) return undefined;
       for (let seed = from; seed <= to; seed++) seeds.add(seed.toString());
     }
@@ -25,12 +27,51 @@ export const SEED_RANGE: Scalar<readonly string[]> = {
   },
 };
 
-function rangeOf(text: string): readonly [from: bigint, to: bigint] | undefined {
-  const range = parseRange(text, (end) => {
+/** `5000..` says where the seeds begin, and leaves their number to the soak. */
+export function isOpenRange(text: string): boolean {
+  return text.trimEnd().endsWith('..');
+}
+
+/** Whether these are more seeds than the soak is meant to finish. */
+export function isEndless(range: string): boolean {
+  return range === ENDLESS_SEEDS || isOpenRange(range);
+}
+
+/** `seeds 1..1000`, or `seeds from 1`. */
+export function describeSeeds(range: string): string {
+  return isEndless(range) ? `seeds from ${range.split('..')[0]}` : `seeds ${range}`;
+}
+
+/** Undefined if the text is not a list of seeds and ranges. */
+export function rangesOf(text: string): SeedInterval[] | undefined {
+  const intervals = text.split(',').map((part) => rangeOf(part.trim()));
+  return intervals.every((one) => one !== undefined) ? intervals : undefined;
+}
+
+function rangeOf(text: string): SeedInterval | undefined {
+  const first = isOpenRange(text) ? parseSeed(text.slice(0, -2).trim()) : undefined;
+  const closed = first === undefined ? text : `${first}..${BigInt(first) + SEEDS_MAX - 1n}`;
+  const range = parseRange(closed, (end) => {
     const seed = parseSeed(end);
     return seed === undefined ? undefined : BigInt(seed);
   });
   return range !== undefined && range[0] <= range[1] ? range : undefined;
+}
+
+/** As on the command line. */
+export function formatRanges(intervals: readonly SeedInterval[]): string {
+  return intervals.map(([from, to]) => (from === to ? `${from}` : `${from}..${to}`)).join(',');
+}
+
+/** The same seeds, each once, in the fewest intervals. */
+export function mergedRanges(intervals: readonly SeedInterval[]): SeedInterval[] {
+  const merged: [bigint, bigint][] = [];
+  for (const [from, to] of intervals.toSorted(([a], [b]) => Number(a - b))) {
+    const last = merged.at(-1);
+    if (last === undefined || from > last[1] + 1n) merged.push([from, to]);
+    else if (to > last[1]) last[1] = to;
+  }
+  return merged;
 }
 
 /** The seeds that one of several machines runs: `2/8` is the second of eight shards. */

@@ -1,5 +1,7 @@
 /** How the seeds of a soak avoid the defects that their target lists, and what it says of that. */
+
 import type { AvoidedDefect } from '../../../cases/shared/target-context.ts';
+import { isSpan, type PlanStep } from '../../../nemesis/plan/nemesis-span.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { defectsToAvoid, targetOf } from '../../settings/target.ts';
@@ -41,7 +43,7 @@ export function avoidsCorruption(swarm: Swarm): boolean {
 }
 
 export function requestsSchemaChanges({ nemeses = [] }: Settings, { faults = [] }: Swarm): boolean {
-  return (
-    nemeses.includes(SCHEMA_NEMESIS.name) || faults.some(({ fault }) => fault === 'schema_change')
-  );
+  const changesSchema = (step: PlanStep): boolean =>
+    isSpan(step) ? step.nemesis === SCHEMA_NEMESIS.name : step.fault === 'schema_change';
+  return nemeses.includes(SCHEMA_NEMESIS.name) || faults.some(changesSchema);
 }

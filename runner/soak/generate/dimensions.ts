@@ -1,6 +1,6 @@
 /** Draws the transaction styles, the table, TiDB's switches and the schema changes of a seed. */
 
-import { cancelsWithoutPanic, hasFeature } from '../../../base/releases.ts';
+import { hasFeature } from '../../../base/releases.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import type { TxnStyle } from '../../../cases/shared/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
@@ -20,7 +20,7 @@ import {
 import { dimensionsOfSeed, type HasDimension } from './dimension-turns.ts';
 import { type Generated, withPins } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
-import { pinsBreaches } from './memory.ts';
+import { mayCancelOn } from './memory.ts';
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
@@ -91,7 +91,7 @@ export function mayChangeSchema({ pins, nemeses, faults }: Swarm): boolean {
 export function possibleStyles(swarm: Swarm, profile: string | undefined): TxnStyle[] {
   const { isSimulated, soak } = targetOf(swarm.pins);
   const version = isSimulated ? simulatedProfile(profile) : swarm.version;
-  const mayCancel = cancelsWithoutPanic(version) || !pinsBreaches(swarm.pins);
+  const mayCancel = mayCancelOn(version, swarm.pins);
   return soak.styles(version).filter((style) => mayCancel || style !== 'quota-cancel');
 }
 

@@ -1,7 +1,7 @@
 import { type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
 import { targetOf } from '../../settings/target.ts';
-import { pick, type Swarm } from '../swarm.ts';
+import type { Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
 import { mayBreachOn } from './memory.ts';
 
@@ -21,16 +21,11 @@ export interface SeedFeatures {
   readonly maxStretch: number;
 }
 
-const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;
-
-/** The case, the version and the memory pressure are independent of each other. */
+/** The case and the memory pressure are independent of each other. */
 export function generateFeatures(stream: Streams, { pins }: Swarm, name: CaseName): SeedFeatures {
   const { requiresQuota = false, searchesMemory = false } = capabilitiesOf(name);
-  const profiles = WEIGHTED_PROFILES.filter((each) => !searchesMemory || mayBreachOn(each, pins));
-  const profile = pins.profile
-    ? targetOf(pins).versionOf(pins.profile).profile
-    : pick(stream('profile'), profiles);
-  const mayBreach = mayBreachOn(profile, pins);
+  const { profile } = targetOf(pins).versionOf(pins.profile);
+  const mayBreach = mayBreachOn(profile, name, pins);
   const hasReaders =
     requiresQuota && !searchesMemory && mayBreach && stream('readers').chance(3, 7);
   const probes = name === 'generated-sql' || stream('probe').chance(1, 2);

@@ -3,6 +3,7 @@ import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import { generateBackground } from './background.ts';
+import { generateCluster } from './cluster.ts';
 import type { Generated, Streams } from './draws.ts';
 import { FAULT_POINTS, SEQUENCES } from './faults.ts';
 
@@ -34,9 +35,10 @@ const AGE_HOURS = [0, 0, 2, 2, 3, 3, 4, 4, 6, 12];
  * @param short the settings that the seed would have as a short run
  */
 export function generateLongLedger(stream: Streams, short: Generated, swarm: Swarm): Generated {
-  const { seed, runTimeUs, tidb, tikv, pd, nemesisMode, txnMode, tmpStorage } = short;
+  const { seed } = short;
   return {
-    ...{ seed, runTimeUs, tidb, tikv, pd, nemesisMode, txnMode, tmpStorage },
+    ...generateCluster(stream, short),
+    ...(!swarm.keepsPreset && generateMemoryUse(stream, short)),
     // A fraction of the whole run would be longer than TiDB's own delays.
     ...generateBackground(stream, { runTimeUs: LONG_RUN_US }),
     nemeses: getsMix(seed, swarm)
@@ -52,11 +54,12 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
       'follower',
       'leader-and-follower',
     ]),
-    // Each worker has its own hash table: with fewer, hours are not enough for a cancellation.
-    executorConcurrency: pick(stream('executors'), [5, 5, 8, 16]),
-    asyncCommit: pick(stream('async-commit'), ['on', 'off']),
-    onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
   };
+}
+
+function generateMemoryUse(stream: Streams, { tmpStorage }: Generated): Generated {
+  // Each worker has its own hash table: with fewer, hours are not enough for a cancellation.
+  return { tmpStorage, executorConcurrency: pick(stream('executors'), [5, 5, 8, 16]) };
 }
 
 /** The ages suit the preset's table, and a verification that a scan can replace. */

@@ -1,5 +1,6 @@
 import { cancelsWithoutPanic } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
+import { capabilitiesOf } from '../../../cases/index.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
 import { logUniform } from '../../../nemesis/plan/round.ts';
 import { hasSetting } from '../../settings/options.ts';
@@ -8,19 +9,23 @@ import { targetOf } from '../../settings/target.ts';
 import { MEBIBYTE, pick } from '../swarm.ts';
 import type { Generated, Streams } from './draws.ts';
 
-/**
- * Whether the user has asked for quota breaches, or for their panic to fail a run. The soak then
- * does not expect the known panic, and so must not cause it either.
- */
+/** Whether the user has given a memory limit, or has asked for queries that exceed one. */
 export function pinsBreaches(pins: Settings): boolean {
-  const { memQuotaBytes, serverMemoryLimit, memoryMix, quotaProbe, knownPanic } = pins;
-  if (knownPanic !== undefined) return knownPanic === 'fail';
+  const { memQuotaBytes, serverMemoryLimit, memoryMix, quotaProbe } = pins;
   return (memQuotaBytes ?? serverMemoryLimit ?? memoryMix) !== undefined || quotaProbe === 'on';
 }
 
-/** Whether memory limits that some statements exceed may be generated. */
-export function mayBreachOn(profile: ProfileName, pins: Settings): boolean {
-  return cancelsWithoutPanic(profile) || !pinsBreaches(pins);
+/** Whether a cancelled statement leaves a seed valid: it is no panic, or the user accepts that. */
+export function mayCancelOn(version: string | undefined, { knownPanic }: Settings): boolean {
+  return cancelsWithoutPanic(version) || knownPanic === 'expect';
+}
+
+/**
+ * Whether memory limits that some statements exceed may be generated. The cases that test memory
+ * control get them on every version, and then fail for its panic.
+ */
+export function mayBreachOn(profile: ProfileName, name: string, pins: Settings): boolean {
+  return mayCancelOn(profile, pins) || capabilitiesOf(name).requiresQuota === true;
 }
 
 /** The settings without those that the version lacks. */

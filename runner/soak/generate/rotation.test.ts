@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { CASES } from '../../../cases/index.ts';
-import { ALL_CASES } from '../all-cases.ts';
+import { ALL_CASES, CASES } from '../../../cases/index.ts';
 import { caseOfSeed, withSearchFirst } from './rotation.ts';
 
 const LOCAL = { target: 'local' };

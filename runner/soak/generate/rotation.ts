@@ -2,8 +2,6 @@
 import { CASES, type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
-import { simulatedProfile } from '../../settings/tidb-version.ts';
-import { mayBreachOn } from './memory.ts';
 
 /**
  * The first turns, of any number; a case that is not listed gets one after them. The ledger has the
@@ -46,8 +44,7 @@ export function caseOfSeed(seed: string, pins: Settings): CaseName {
   const { isSimulated, place } = targetOf(pins);
   if (place.kind === 'local') return turnOf(seed, LOCAL_ROTATION);
   // The case `memory` always exceeds quotas. On other servers it needs TiDB and the user's consent.
-  const maySearch = isSimulated && mayBreachOn(simulatedProfile(pins.profile), pins);
-  return turnOf(seed, maySearch ? ROTATION : WITHOUT_SEARCH);
+  return turnOf(seed, isSimulated ? ROTATION : WITHOUT_SEARCH);
 }
 
 /** The seeds in the order in which a local soak of all cases runs them: a search comes first. */

@@ -2,22 +2,33 @@ import { counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { ComparedResult, SetupEntry } from '../../../reports/comparison/compare.ts';
 import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
+import type { FailureGroup } from '../../../reports/model/failure-group.ts';
 import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from '../../compare/setup.ts';
 import { isCodeFile, labelOf } from '../../settings/case-name.ts';
 import { printed } from '../../settings/replay-command.ts';
 import { SETTING_LIST } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
 import type { SoakFolder, SoakPlan } from '../folder/soak-folder.ts';
+import { type Entry, entriesOf, labelOfEntry } from '../scenarios/planned.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
+import { caseOf } from '../summary/soak-totals.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 
+/** @param entry the combination that `runs` belong to, if it is compared alone */
 export function comparedSoak(
   { path: folder, record }: SoakFolder,
   report: SoakReport,
   runs: readonly SampledRun[],
+  entry?: Entry,
 ): ComparedResult {
-  const { plan, versions, seeds } = record;
-  const title = `${report.case} on ${report.target}, ${counted(report.seeds.done, 'seed')}`;
+  const { plan, seeds } = entry ?? record;
+  const { versions } = record;
+  const subject = report.scenarios ? caseOf(report) : report.case;
+  const title = entry
+    ? `scenario ${labelOfEntry(entry)}`
+    : `${subject} on ${report.target}, ${counted(report.seeds.done, 'seed')}`;
+  const isOwn = ({ scenarios }: FailureGroup): boolean =>
+    entry === undefined || scenarios?.includes(entry.scenario.name) === true;
   return {
     kind: 'soak',
     side: { folder, verdict: report.verdict, title },
@@ -28,7 +39,7 @@ export function comparedSoak(
     ],
     ...conditionsOf(plan),
     tested: testedBy(report),
-    failures: report.failures,
+    failures: report.failures.filter(isOwn),
     expected: report.expectedViolations ?? [],
     runs,
   };
@@ -67,7 +78,8 @@ function conditionsOf({ swarm }: SoakPlan): Pick<ComparedResult, 'isSimulated' |
 }
 
 /** Every part of the plan has an entry, so two set-ups are the same only if their plans are. */
-function setupOfPlan({ case: caseName, swarm, checkDeterminism }: SoakPlan): SetupEntry[] {
+function setupOfPlan(plan: SoakPlan): SetupEntry[] {
+  const { case: caseName, swarm, checkDeterminism } = plan;
   const {
     pins,
     nemeses,
@@ -78,7 +90,7 @@ function setupOfPlan({ case: caseName, swarm, checkDeterminism }: SoakPlan): Set
     searchTime,
     ...rest
   } = swarm;
-  const { allowsMix, notInMix = [], application, ...others } = rest;
+  const { allowsMix, notInMix = [], application, keepsPreset, fixedSeed = '', ...others } = rest;
   // A new field of the plan does not compile until it has an entry. The version has these two.
   others satisfies Record<Exclude<keyof typeof others, 'product' | 'version'>, never>;
   const settings = SETTING_LIST.flatMap(([name, { flag }]) =>
@@ -89,6 +101,8 @@ function setupOfPlan({ case: caseName, swarm, checkDeterminism }: SoakPlan): Set
   const ranges = [runTime, searchTime ?? []].flat().map(describeRange);
   const ofGenerator = {
     generator,
+    'generated load': keepsPreset ? 'none' : '',
+    'fixed seed': fixedSeed,
     faults: planned ?? (pins.nemeses ?? nemeses).join(', '),
     'fault plan': faults ? describeFaultPlan(faults) : '',
     mix: allowsMix ? ['allowed', ...notInMix.map((name) => `without ${name}`)].join(', ') : '',
@@ -102,6 +116,12 @@ function setupOfPlan({ case: caseName, swarm, checkDeterminism }: SoakPlan): Set
     { name: 'case file', value: isCodeFile(caseName) ? caseName : '' },
     { name: 'check-determinism', value: checkDeterminism ? 'on' : '' },
     { name: 'application', value: JSON.stringify(application) ?? '' },
+    ...entriesOf(plan).flatMap((entry) =>
+      setupOfPlan(entry.plan).map(({ name, value }) => ({
+        name: `${labelOfEntry(entry)}: ${name}`,
+        value,
+      })),
+    ),
   ];
 }
 

@@ -1,6 +1,9 @@
 /** The figures of a soak's seeds, and the small file in which they outlive its results log. */
 
 import { cached } from '../../../base/cached.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import { ALL_CASES } from '../../../cases/index.ts';
+import { NameCounts } from '../../../checker/counters.ts';
 import type { Figure } from '../../../checker/figures.ts';
 import {
   figuresOf,
@@ -8,38 +11,74 @@ import {
   valueOfFigure,
 } from '../../../reports/comparison/sampled-run.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
+import type { SoakPlan } from '../folder/soak-folder.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
 import { FIGURES_FORMAT, readSoakFigures } from '../read/figures.ts';
+import { entriesOf, entryOfSeed, labelOfEntry } from '../scenarios/planned.ts';
 
-/** These limits keep the file below 100 KB. */
+/** These limits keep the file of a soak without scenarios below 100 KB. */
 const SEEDS_KEPT = 600;
 const SEEDS_KEPT_WHOLE = 12;
 const DIGITS = 3;
 /** A comparison holds the figures of both sides in memory. */
 const SEEDS_COMPARED = 10_000;
 
-/** The figures of the first `limit` seeds that have any. */
-export function sampledSeeds(results: Iterable<SeedResult>, limit = SEEDS_COMPARED): SampledRun[] {
+/**
+ * The figures of the first seeds that have any. The combinations of a soak share the `limit`, and
+ * each stands in the place of a case, so that it is compared only with itself.
+ */
+export function sampledSeeds(
+  results: Iterable<SeedResult>,
+  plan?: SoakPlan,
+  limit = SEEDS_COMPARED,
+): SampledRun[] {
   const runs: SampledRun[] = [];
+  const share = Math.ceil(limit / Math.max(1, plan ? entriesOf(plan).length : 1));
+  const taken = new NameCounts();
   for (const { seed, reach, counters } of results) {
-    if (counters) runs.push({ seed, case: reach?.case ?? '', figures: figuresOf(counters) });
+    const entry = plan && entryOfSeed(plan, seed);
+    const label = entry ? labelOfEntry(entry) : '';
+    if (counters === undefined || taken.of(label) >= share) continue;
+    taken.add(label);
+    const name = reach?.case ?? '';
+    const isMixed = entry?.plan.case === ALL_CASES;
+    const group = isMixed ? `${name} in ${label}` : label || name;
+    runs.push({
+      seed: entry?.plan.swarm.fixedSeed ?? seed,
+      case: group,
+      figures: figuresOf(counters),
+    });
     if (runs.length >= limit) break;
   }
   return runs;
 }
 
+/** Whether {@link sampledSeeds} has taken a run from the combination with this label. */
+export function isSampleOf(label: string, { case: group }: SampledRun): boolean {
+  return group === label || group.endsWith(` in ${label}`);
+}
+
 /** A soak with many seeds keeps only the value of each figure in each of its first seeds. */
 export function writeFigures(folder: SoakFolder, results: Iterable<SeedResult>): void {
-  const runs = sampledSeeds(results, SEEDS_KEPT);
+  const { plan } = folder.record;
+  const runs = sampledSeeds(results, plan, SEEDS_KEPT);
+  const labels = entriesOf(plan).map(labelOfEntry);
+  const groups = groupBy(runs, (run) => labels.find((label) => isSampleOf(label, run)) ?? '');
+  const whole = new Set(
+    [...groups.values()].filter(({ length }) => length <= SEEDS_KEPT_WHOLE).flat(),
+  );
   const figures: Omit<Figure, 'samples'>[] = [];
   const positions = new Map<string, number>();
-  const listOf = (figure: Figure): number[] => {
+  const listOf = (figure: Figure, isWhole: boolean): number[] => {
     const { samples, ...definition } = figure;
-    const kept = runs.length <= SEEDS_KEPT_WHOLE ? samples : [valueOfFigure(figure)];
+    const kept = isWhole ? samples : [valueOfFigure(figure)];
     const position = cached(positions, figure.name, () => figures.push(definition) - 1);
     return [position, ...kept.map((value) => Number(value.toPrecision(DIGITS)))];
   };
-  const seeds = runs.map((run) => [run.seed, run.case, ...run.figures.map(listOf)] as const);
+  const seeds = runs.map(
+    (run) =>
+      [run.seed, run.case, ...run.figures.map((one) => listOf(one, whole.has(run)))] as const,
+  );
   const file = FIGURES_FORMAT.stamp({ schema: 'wavetank.figures/1', figures, seeds });
   folder.write(SOAK_FILES.figures, `${JSON.stringify(file)}\n`);
 }

@@ -1,17 +1,21 @@
 /** The figures of a store's soaks over the nights, and the nights that are clearly worse. */
 
 import { basename } from 'node:path';
+import { cached } from '../../../base/cached.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import type { ComparedResult } from '../../../reports/comparison/compare.ts';
+import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
 import { typicalFigures } from '../../../reports/comparison/typical-value.ts';
 import type { ComparedFigure, ResultComparison } from '../../../reports/model/comparison.ts';
 import type { NightlyTrend, TrendNight, WorseFigure } from '../../../reports/model/store-index.ts';
 import { SoakFolder } from '../folder/soak-folder.ts';
+import { type Entry, entriesOf, labelOfEntry } from '../scenarios/planned.ts';
 import { readSoakState } from '../state/soak-state.ts';
+import type { SoakReport } from '../summary/soak-report.ts';
 import { comparedSoak, loadKeyOf } from './compared-soak.ts';
 import { NIGHTS_COMPARED, standingOf } from './night-standing.ts';
-import { readFigures } from './soak-figures.ts';
+import { isSampleOf, readFigures } from './soak-figures.ts';
 
 const NIGHTS_SHOWN = 30;
 /** The most frequent figures, beside those that were worse on some night. */
@@ -22,10 +26,23 @@ interface Night {
   readonly result: ComparedResult;
   readonly title: string;
   readonly version: string;
+  readonly scenario: string | undefined;
+}
+
+/** A soak without scenarios, or one combination of a soak. */
+interface Sampled {
+  readonly folder: SoakFolder;
+  readonly entry?: Entry;
+}
+
+interface Figures {
+  readonly runs: readonly SampledRun[] | undefined;
+  readonly report: SoakReport | undefined;
 }
 
 /**
- * One trend for each load that was soaked more than once, the latest first.
+ * One trend for each combination, and each other load, that was soaked more than once; the latest
+ * first.
  *
  * @param linkOf is given the comparison that shows why a night is worse
  */
@@ -37,19 +54,43 @@ export function readTrends(
     .flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? [])
     .filter(({ record }) => record.shard === undefined)
     .sort((a, b) => Date.parse(b.record.startedAt) - Date.parse(a.record.startedAt));
-  return [...groupBy(soaks, ({ record }) => ifPossible(() => loadKeyOf(record.plan)) ?? '')]
+  const sampled = soaks.flatMap((folder): Sampled[] => {
+    const { plan } = folder.record;
+    return plan.scenarios ? entriesOf(plan).map((entry) => ({ folder, entry })) : [{ folder }];
+  });
+  // The combinations of a soak share its files.
+  const read = new Map<SoakFolder, Figures>();
+  const figuresOf = (folder: SoakFolder): Figures => cached(read, folder, () => readFiles(folder));
+  return [...groupBy(sampled, (one) => ifPossible(() => keyOf(one)) ?? '')]
     .filter(([key, same]) => key !== '' && same.length > 1)
-    .map(([, same]) => same.slice(0, NIGHTS_SHOWN + NIGHTS_COMPARED).flatMap(readNight))
+    .map(([, same]) => same.slice(0, NIGHTS_SHOWN + NIGHTS_COMPARED))
+    .map((same) => same.flatMap((one) => nightOf(one, figuresOf(one.folder))))
     .filter((nights) => nights.length > 1)
     .map((nights) => trendOf(nights.reverse(), linkOf));
 }
 
-function readNight(folder: SoakFolder): Night[] {
+/** A scenario whose load has changed starts a new trend. */
+function keyOf({ folder, entry }: Sampled): string {
+  return entry ? labelOfEntry(entry) + loadKeyOf(entry.plan) : loadKeyOf(folder.record.plan);
+}
+
+function readFiles(folder: SoakFolder): Figures {
   const runs = readFigures(folder);
-  const report = runs?.length ? readSoakState(folder).report : undefined;
-  if (!runs || !report) return [];
-  const result = comparedSoak(folder, report, runs);
-  return [{ folder, result, title: report.case, version: report.target }];
+  return { runs, report: runs?.length ? readSoakState(folder).report : undefined };
+}
+
+function nightOf({ folder, entry }: Sampled, { runs: all = [], report }: Figures): Night[] {
+  const scenario = entry && labelOfEntry(entry);
+  const runs = scenario === undefined ? all : all.filter((run) => isSampleOf(scenario, run));
+  if (runs.length === 0 || !report) return [];
+  const result = comparedSoak(folder, report, runs, entry);
+  const version = entry ? versionOf(entry, report) : report.target;
+  return [{ folder, result, title: scenario ?? report.case, version, scenario }];
+}
+
+function versionOf({ scenario, seeds }: Entry, { scenarios = [], target }: SoakReport): string {
+  const own = scenarios.find(({ name }) => name === scenario.name);
+  return own?.combinations.find(({ range }) => range === seeds)?.target || target;
 }
 
 /** @param all oldest first */
@@ -65,6 +106,7 @@ function trendOf(
       name: basename(path),
       startedAt: record.startedAt,
       version: night.version,
+      ...(night.scenario !== undefined && { scenario: night.scenario }),
       ...(commit !== undefined && { commit }),
       ...judged(night, all, linkOf),
     };

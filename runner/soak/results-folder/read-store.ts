@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
@@ -17,7 +18,8 @@ import { labelOf, labelOfRun } from '../../settings/case-name.ts';
 import { signaturesOf } from '../../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../../store/run-folder.ts';
 import { latestReport, type RunStatus, readRunStatus } from '../../store/run-status.ts';
-import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
+import { SOAK_FILES, SoakFolder, type SoakRecord } from '../folder/soak-folder.ts';
+import { formatShard } from '../folder/soak-seeds.ts';
 import { readSoak } from '../state/read-soak.ts';
 import { linksOfFailures, withReplay } from '../summary/failure-links.ts';
 import { describeNotSeen } from '../summary/soak-history.ts';
@@ -149,11 +151,14 @@ export function indexSoak(out: string, soak: SoakFolder, report = reportSoFar(so
     tested: report ? testedBySoak(report) : targetOfSoak(record.plan),
     outcomes,
     unsavedSeeds: Math.max(0, (report?.seeds.done ?? 0) - soak.savedRunFolders().length),
-    verdict: report?.verdict ?? 'unknown',
-    cause: report?.cause ?? UNFINISHED,
+    ...standingOf(record, report),
     simulatedSeconds: report?.simulatedSeconds ?? 0,
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
+    planDigest: createHash('sha256')
+      .update(JSON.stringify([record.plan, record.seeds]))
+      .digest('hex'),
+    ...(record.shard && { shard: formatShard(record.shard) }),
     runTimeUs: record.plan.swarm.runTime.toUs,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
     ...(ciRun && { ciRun }),
@@ -171,6 +176,28 @@ export function indexSoak(out: string, soak: SoakFolder, report = reportSoFar(so
     folder: linkTo(path, out),
   };
 }
+
+/** A shard has only a part of each scenario, so it passes none of them before the merge. */
+function standingOf(
+  { plan, shard }: SoakRecord,
+  report: SoakReport | undefined,
+): Pick<IndexedSoak, 'verdict' | 'cause' | 'scenarios'> {
+  const decided = (result: Standing | undefined): Standing => {
+    if (result === undefined) return { verdict: 'unknown', cause: UNFINISHED };
+    const awaitsMerge = plan.scenarios && shard && result.verdict === 'valid';
+    if (awaitsMerge)
+      return { verdict: 'unknown', cause: `shard ${formatShard(shard)} is not merged` };
+    return { verdict: result.verdict, cause: result.cause };
+  };
+  const scenarios = plan.scenarios?.map(({ name }) => {
+    const result = report?.scenarios?.find((one) => one.name === name);
+    const combinations = result?.combinations.map(({ range, seeds }) => ({ range, seeds })) ?? [];
+    return { name, target: result?.target ?? '', ...decided(result), combinations };
+  });
+  return { ...decided(report), ...(scenarios && { scenarios }) };
+}
+
+type Standing = Pick<IndexedSoak, 'verdict' | 'cause'>;
 
 function indexFailure(soak: SoakFolder, failure: FailureGroup): ShownFailure {
   const { headline, smallest, ...group } = failure;

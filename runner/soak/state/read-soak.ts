@@ -18,7 +18,7 @@ export interface SavedSoak extends SoakState {
 export function readSoak(folder: SoakFolder): SavedSoak {
   const state = readSoakState(folder);
   let totals: SoakSummary | undefined;
-  const summary = (): SoakSummary => (totals ??= new SoakSummary(state.log()));
+  const summary = (): SoakSummary => (totals ??= new SoakSummary(state.log(), folder.record.plan));
   const out = folder.store();
   const index = out === undefined ? '' : join(out, INDEX);
   if (state.report !== undefined) {

@@ -5,15 +5,17 @@
  * runs have their violations, and the summary says how it ended. The summary stands only if the log
  * agrees with it. Otherwise the soak is at best unknown, and has every failure that any file proves.
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { count, counted } from '../../../base/counted.ts';
 import { lockState } from '../folder/folder-lock.ts';
 import { ResultsLog } from '../folder/results-log.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
 import { SEED_RANGE, seedsOf } from '../folder/soak-seeds.ts';
+import { entriesOf, seedsOfEntry } from '../scenarios/planned.ts';
 import type { SoakEnd, SoakEnding } from '../summary/soak-end.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
-import { SoakSummary } from '../summary/soak-summary.ts';
+import type { SoakSummary } from '../summary/soak-summary.ts';
 import { includeUnloggedFailures } from './unlogged-failures.ts';
 
 /** `killed`: its process is gone, and has left no summary of its last session. */
@@ -77,9 +79,13 @@ function mismatchOf({ seeds, verdict }: SoakReport, log: ResultsLog): string | u
   return log.hasFailure && verdict !== 'invalid' ? `${summary} lacks a failure` : undefined;
 }
 
-/** The seeds that `soak.json` plans for this folder. */
+/** The seeds that `soak.json` plans for this folder. A scenario that runs for a time plans none. */
 export function plannedSeeds({ record }: SoakFolder): readonly string[] {
-  return seedsOf(record.shard, SEED_RANGE.parse(record.seeds) ?? []);
+  const { plan, shard, seeds } = record;
+  if (plan.scenarios === undefined) return seedsOf(shard, SEED_RANGE.parse(seeds) ?? []);
+  return entriesOf(plan).flatMap((one) =>
+    one.scenario.isTimed ? [] : [...seedsOfEntry(one, shard)],
+  );
 }
 
 /** Compares the results with the plan: a soak is not complete while a planned seed is left. */
@@ -87,7 +93,7 @@ export function endOf(
   log: ResultsLog,
   planned: readonly string[],
   stated: Pick<SoakEnd, 'ending' | 'error' | 'missing'>,
-  summary = new SoakSummary(log),
+  summary: SoakSummary,
 ): SoakEnd {
   const seedsWithoutResult = planned.reduce((sum, seed) => sum + Number(!log.has(seed)), 0);
   const isOpen = stated.ending === 'complete' && seedsWithoutResult > 0;

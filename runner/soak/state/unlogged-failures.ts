@@ -1,4 +1,5 @@
 /** The failures that a soak's other files prove, in case a kill or damage kept them from its log. */
+
 import { ifPossible } from '../../../base/if-possible.ts';
 import type { FailureGroup } from '../../../reports/model/failure-group.ts';
 import { targetOf } from '../../settings/target.ts';
@@ -7,6 +8,7 @@ import { readRunStatus } from '../../store/run-status.ts';
 import type { ResultsLog } from '../folder/results-log.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
 import type { SoakFolder } from '../folder/soak-folder.ts';
+import { planOfSeed } from '../scenarios/planned.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
 import { findingOfRun, resultOfRun } from './result-of-run.ts';
 
@@ -31,7 +33,7 @@ export function includeUnloggedFailures(
 /** A local cluster outlives a valid seed. If it then fails, its worker saves a second run. */
 export function mayHaveUnloggedFailure(folder: SoakFolder, log: ResultsLog, seed: string): boolean {
   if (!log.isFinal(seed)) return true;
-  const isLocal = targetOf(folder.record.plan.swarm.pins).place.kind === 'local';
+  const isLocal = targetOf(planOfSeed(folder.record.plan, seed).swarm.pins).place.kind === 'local';
   return isLocal && log.get(seed)?.outcome === 'valid';
 }
 
@@ -47,7 +49,7 @@ function failureInRuns(folder: SoakFolder, seed: string): Recovered | undefined 
     const summary = { ...status.summary, runDir: path };
     const finding = findingOfRun({ kind: 'verdict', summary });
     const result = resultOfRun(status.options, finding, summary, out, false);
-    return { ...result, runDir: folder.relative(path) };
+    return { ...result, seed, runDir: folder.relative(path) };
   }
   return undefined;
 }

@@ -59,5 +59,13 @@ function kindOf(result: SeedResult): string {
     return [facts, earlier.length];
   });
   const rows = Object.keys(counters ?? {});
-  return JSON.stringify([outcome, kinds, rows, unexpected, acceptable, isWavetankDefect]);
+  return JSON.stringify([
+    outcome,
+    kinds,
+    rows,
+    unexpected,
+    acceptable,
+    isWavetankDefect,
+    result.scenario,
+  ]);
 }

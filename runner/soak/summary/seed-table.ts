@@ -19,7 +19,7 @@ export interface CaseTotals {
 
 /** What the page of a soak says about a seed. */
 export interface ListedSeed
-  extends Pick<SeedResult, 'seed' | 'verdict' | 'outcome' | 'nemeses' | 'runDir'> {
+  extends Pick<SeedResult, 'seed' | 'scenario' | 'verdict' | 'outcome' | 'nemeses' | 'runDir'> {
   /** Undefined if the run did not finish. */
   readonly case: string | undefined;
   readonly target: string;
@@ -51,7 +51,8 @@ export class SeedTable {
       )
       .join(', ');
     const row = { seed, verdict, outcome, case: reach?.case, target, nemeses, cause, runDir };
-    listed.push(harms === '' ? row : { ...row, harms });
+    const { scenario } = result;
+    listed.push({ ...row, ...(harms !== '' && { harms }), ...(scenario && { scenario }) });
   }
 
   /** The worst outcome first. */

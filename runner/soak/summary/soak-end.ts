@@ -13,7 +13,7 @@ export interface SoakEnd {
   readonly ending: SoakEnding;
   /** What went wrong, if the ending is `damaged` or `failed`. */
   readonly error?: string;
-  /** Shards that a merge did not get, such as `3/8`. */
+  /** Shards that a merge did not get, such as `3/8`; absent unless it is merged. */
   readonly missing?: readonly string[];
   readonly summary: SoakSummary;
   /** The number of planned seeds that have no result. */

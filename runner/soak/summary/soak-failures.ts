@@ -123,6 +123,7 @@ function groupOf(
   const seen = failedSeeds.flatMap(({ violations }) => violations);
   const harms = harmsOf([seen], weightOf);
   const seeds = failedSeeds.map(({ run }) => run.seed);
+  const scenarios = [...new Set(failedSeeds.flatMap(({ run }) => run.scenario ?? []))];
   const also = new Set(failedSeeds.map((one) => shownIn(one).signature));
   also.delete(signature);
   const knownSince = known?.since(failure);
@@ -139,6 +140,7 @@ function groupOf(
     ...(knownSince && { knownSince }),
     ...(verdict === 'invalid' && seededDefects.length > 0 && { seededDefects }),
     seeds: seeds.slice(0, SEEDS_LISTED),
+    ...(scenarios.length > 0 && { scenarios }),
     check,
     cause,
     ...(headline && isDeciding(example) && { headline }),

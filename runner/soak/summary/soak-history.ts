@@ -3,11 +3,13 @@ import { ifPossible } from '../../../base/if-possible.ts';
 import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
 import { describeNight, KnownFailures } from '../../../reports/failures/novelty.ts';
 import type { FailureGroup, KnownSince } from '../../../reports/model/failure-group.ts';
+import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
 import { oneLine, shortened } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { NONE } from '../../settings/options.ts';
 import { entryOf } from '../../signatures/entry.ts';
 import { SoakFolder, type SoakRecord } from '../folder/soak-folder.ts';
+import { plansOf } from '../scenarios/planned.ts';
 import type { SoakReport } from './soak-report.ts';
 
 /** A failure of an earlier soak. */
@@ -78,15 +80,18 @@ function isOfOtherCiRun(earlier: SoakRecord, record: SoakRecord): boolean {
 }
 
 export function seededDefectsOf({ plan }: SoakRecord): string[] {
-  return (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
+  const named = plansOf(plan).flatMap(({ swarm }) => swarm.pins.bugs ?? []);
+  return [...new Set(named)].filter((name) => name !== NONE);
 }
 
 /** A soak of another case or target says nothing about whether a failure is gone. */
 function isComparable(earlier: SoakRecord, { plan, startedAt }: SoakRecord): boolean {
+  if (Date.parse(startedAt) - Date.parse(earlier.startedAt) > RECENT_MS) return false;
+  // Scenarios are matched by their names, for each failure.
+  if (earlier.plan.scenarios || plan.scenarios)
+    return Boolean(earlier.plan.scenarios && plan.scenarios);
   return (
-    earlier.plan.case === plan.case &&
-    earlier.plan.swarm.pins.target === plan.swarm.pins.target &&
-    Date.parse(startedAt) - Date.parse(earlier.startedAt) <= RECENT_MS
+    earlier.plan.case === plan.case && earlier.plan.swarm.pins.target === plan.swarm.pins.target
   );
 }
 
@@ -94,16 +99,20 @@ function isComparable(earlier: SoakRecord, { plan, startedAt }: SoakRecord): boo
  * Each recent failure that a soak did not have, once.
  *
  * @param violations those of the soak, also the expected ones
+ * @param scenarios a failure counts only if one that had it has got a verdict again
  */
 export function notSeenIn(
   violations: readonly Violation[],
   { recent }: SoakHistory,
+  scenarios: readonly ScenarioResult[] = [],
 ): EarlierFailure[] {
   const seen = new KnownFailures<{ readonly startedAt: string }>();
   for (const one of violations) seen.add([one], { startedAt: '' });
   // An earlier release may have stored the same failure without its variant.
   const names = new Set(violations.flatMap((one) => [one.rule, entryOf(one)]));
+  const decided = scenarios.filter(({ verdict }) => verdict !== 'unknown').map(({ name }) => name);
   return recent.flatMap(([failure, lastSeen]) => {
+    if (failure.scenarios?.some((name) => decided.includes(name)) === false) return [];
     const isSeen = failure.violations.some(
       (one) => seen.mayIncludeCause(one) || names.has(entryOf(one)),
     );

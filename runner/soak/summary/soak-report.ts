@@ -1,21 +1,19 @@
 import { join, resolve } from 'node:path';
 import { median } from 'simple-statistics';
-import { count, counted } from '../../../base/counted.ts';
 import { formatCommand, quoted } from '../../../base/format-command.ts';
 import type { VerdictKind } from '../../../checker/checker.ts';
 import type { BaseComparison } from '../../../reports/model/base-comparison.ts';
 import type { FailureGroup, HarmSummary } from '../../../reports/model/failure-group.ts';
 import type { ResultCounters } from '../../../reports/model/result-counters.ts';
-import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
+import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
+import type { SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { type RowViolations, violationsByRow } from '../../../reports/summary/result-rows.ts';
-import { joined } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { answerFor } from '../../report/compose-base.ts';
 import { labelOf } from '../../settings/case-name.ts';
-import { EXIT } from '../../store/exit-code.ts';
-import { compareSeeds, type Reach } from '../folder/seed-result.ts';
+import type { Reach } from '../folder/seed-result.ts';
 import { SOAK_FILES, type SoakFolder, type SoakPlan } from '../folder/soak-folder.ts';
-import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
+import { plansOf } from '../scenarios/planned.ts';
 import type { SoakCoverage } from './soak-coverage.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
 import type { SoakEnd, SoakEnding } from './soak-end.ts';
@@ -29,7 +27,8 @@ import {
 import type { Reachability } from './soak-reachability.ts';
 import type { SoakSummary } from './soak-summary.ts';
 import { targetOfSoak } from './soak-target.ts';
-import { type Tolerance, toleranceOf } from './tolerance.ts';
+import { causeOfSoak, judgeSoak } from './soak-verdict.ts';
+import type { Tolerance } from './tolerance.ts';
 
 /** Output of `soak --json`, and the source of its text, JUnit file and index row. */
 export interface SoakReport {
@@ -69,6 +68,8 @@ export interface SoakReport {
   readonly wallSeconds: number;
   /** Median ratio of simulated time to wall time per seed; 0 if no run finished. */
   readonly speedMedian: number;
+  /** The result of each scenario, in the order of the file; absent without scenarios. */
+  readonly scenarios?: readonly ScenarioResult[];
   /** All that the violations of its seeds did to users, the worst first. */
   readonly harms: readonly HarmSummary[];
   /** Distinct failures: the worst harm first, then new ones, then the most frequent. */
@@ -168,8 +169,8 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const { summary, ending, earlierSeeds = 0, logBytes } = end;
   const { seeds: done, endedEarly, compared, outcomes, examples } = summary;
   const { plan, startedAt } = folder.record;
-  const unknown = summary.unknownSeeds.toSorted(compareSeeds);
-  const tolerance = maxUnknown === undefined ? undefined : toleranceOf(unknown, done, maxUnknown);
+  const judged = judgeSoak(folder.record, end, maxUnknown);
+  const { verdict, exitCode, tolerance, scenarios } = judged;
   const seededDefects = seededDefectsOf(folder.record);
   const { failures, harms } = failuresOfSoak(examples, {
     path: folder.path,
@@ -181,11 +182,13 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const expectedViolations = distinct(violations.filter(({ isExpected }) => isExpected));
   const bound = boundOf(summary);
   // Without a result, a soak says nothing about whether a failure is gone.
-  const notSeen = history && bound.judged > 0 ? notSeenIn(distinct(violations), history) : [];
+  const notSeen =
+    history && bound.judged > 0 ? notSeenIn(distinct(violations), history, scenarios) : [];
   return {
     schema: 'wavetank.soak/1',
-    ...verdictOfSoak(end, tolerance),
-    cause: causeOfSoak(end, failures.length, tolerance),
+    verdict,
+    exitCode,
+    cause: causeOfSoak(end, failures.length, judged),
     case: labelOf(plan.case),
     target: targetOfSoak(plan, summary.targets),
     ...(seededDefects.length > 0 && { seededDefects }),
@@ -202,6 +205,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     simulatedSeconds: summary.simulatedSeconds,
     wallSeconds: end.wallSeconds,
     speedMedian: summary.speeds.length === 0 ? 0 : median(summary.speeds),
+    ...(scenarios && { scenarios }),
     harms,
     failures,
     ...(summary.base && { base: answerFor(summary.base, violations) }),
@@ -224,9 +228,13 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
 /** The fields that say what the seeds have tested. */
 function testedIn(summary: SoakSummary, plan: SoakPlan) {
   const { operations = 0, faults = 0, events = {} } = summary.reach.total;
-  const leftOut = leftOutOfSoak(plan, summary.dimensions, summary.coverage.exercised);
+  const plans = plansOf(plan);
+  const leftOut = plans
+    .map((one) => leftOutOfSoak(one, summary.dimensions, summary.coverage.exercised))
+    .find(Boolean);
   const reachability = summary.reachability.reachability();
-  const dimensions = dimensionsOfSoak(plan, summary.dimensions);
+  const possible = plans.map((one) => dimensionsOfSoak(one, summary.dimensions));
+  const dimensions: SoakReport['dimensions'] = possible[0] && Object.assign({}, ...possible);
   const { nemeses } = summary;
   return {
     searched: { cases: summary.cases.toRecord(), operations, faults, events },
@@ -263,54 +271,6 @@ export function inFolder(report: SoakReport, folder: string): SoakReport {
     failures: report.failures.map((group) => movedTo(folder, group)),
     resume: report.resume.replace(saved, () => quoted(resolve(folder))),
   };
-}
-
-/** The worst outcome decides; a soak that did not finish is at best unknown. */
-function verdictOfSoak(
-  { summary, ending }: SoakEnd,
-  tolerance: Tolerance | undefined,
-): Pick<SoakReport, 'verdict' | 'exitCode'> {
-  const worst = OUTCOMES.findLast((outcome) => summary.outcomes[outcome] > 0) ?? 'valid';
-  const isTolerated = worst === 'unknown' && tolerance?.exceeded === false;
-  if (worst !== 'valid' && !isTolerated) {
-    return { verdict: verdictOfOutcome(worst), exitCode: exitCodeOfOutcome(worst) };
-  }
-  if (ending === 'failed') return { verdict: 'unknown', exitCode: EXIT.crashed };
-  if (ending === 'stopped' || ending === 'damaged' || summary.seeds === 0) {
-    return { verdict: 'unknown', exitCode: EXIT.unknown };
-  }
-  return { verdict: 'valid', exitCode: EXIT.valid };
-}
-
-/** `323 valid, 0 invalid, 3 unknown (2 distinct causes)`. */
-function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefined): string {
-  const { seeds, outcomes, verdicts, withNewerGenerator: newer } = end.summary;
-  if (seeds === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
-  const { valid, unknown } = outcomes;
-  const failed = verdicts.invalid;
-  const errors = seeds - valid - unknown - failed;
-  const counts = [
-    `${count(valid)} valid, ${count(failed)} invalid, ${count(unknown)} unknown`,
-    errors > 0 && `, ${counted(errors, 'harness error')}`,
-    causes > 0 && ` (${counted(causes, 'distinct cause')})`,
-  ];
-  const limit =
-    tolerance !== undefined &&
-    unknown > 0 &&
-    `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% unknown`;
-  const { earlierSeeds = 0 } = end;
-  const resumed = earlierSeeds > 0 && `resumed after ${counted(earlierSeeds, 'seed')}`;
-  const mixed =
-    newer > 0 &&
-    `an earlier release began this soak, and ${counted(newer, 'seed')} used today's generator`;
-  return joined([joined(counts, ''), limit, whyIncomplete(end), resumed, mixed], '; ');
-}
-
-function whyIncomplete({ ending, error, missing = [] }: SoakEnd): string {
-  if (missing.length > 0) return `missing shards: ${missing.join(', ')}`;
-  if (ending === 'damaged') return `its files are damaged: ${error}`;
-  if (ending === 'failed') return `the soak was aborted: ${error}`;
-  return ending === 'stopped' ? 'the soak was interrupted' : '';
 }
 
 function boundOf({ verdicts: { valid, invalid: failures } }: SoakSummary): FailureBound {

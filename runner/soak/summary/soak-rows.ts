@@ -14,15 +14,14 @@ import { CHECKER_FAILED } from '../../../rules/guard.ts';
 import { expectedRows } from './expected-findings.ts';
 import type { SoakReport } from './soak-report.ts';
 
-const TO_FAIL_ON_PANIC = 'to fail: --known-panic=fail';
-
 /**
  * The worst harm with its seed, the known panic if the soak has passed with it, and how many causes
  * are new; empty if there is none of these. Workflows read the harm first and the counts last.
  */
 export function leadOfSoak(report: SoakReport): string {
   const { verdict, harms, failures, earlierSoaks = 0, metKnownPanic } = report;
-  const panic = verdict === 'valid' && metKnownPanic && `${KNOWN_ISSUE.met}; ${TO_FAIL_ON_PANIC}`;
+  // A scenario that accepts the panic has it in its own row.
+  const panic = verdict === 'valid' && metKnownPanic && !report.scenarios && KNOWN_ISSUE.met;
   const causes = describeLead([], countNovelties(failures, earlierSoaks > 0));
   return joined([describeLead(harms), report.base?.answer, panic, causes], '; ');
 }

@@ -1,8 +1,12 @@
+import { cached } from '../../../base/cached.ts';
 import { CounterSum, NameCounts } from '../../../checker/counters.ts';
 import type { BaseComparison } from '../../../reports/model/base-comparison.ts';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { hasMetKnownPanic } from '../../../reports/wording/panics.ts';
 import { isFinal, type Reach, type SeedResult } from '../folder/seed-result.ts';
+import type { SoakPlan } from '../folder/soak-folder.ts';
+import { entryOfSeed } from '../scenarios/planned.ts';
+import { CombinationTotals } from '../scenarios/totals.ts';
 import { ExampleSeeds } from './example-seeds.ts';
 import { ExpectedTotals } from './expected-findings.ts';
 import { SeedTable } from './seed-table.ts';
@@ -45,8 +49,13 @@ export class SoakSummary {
   readonly expected = new ExpectedTotals();
   readonly examples = new ExampleSeeds();
   readonly table = new SeedTable();
+  /** By the index of each combination that has a result; empty without scenarios. */
+  readonly combinations = new Map<number, CombinationTotals>();
 
-  constructor(results: Iterable<SeedResult> = []) {
+  constructor(
+    results: Iterable<SeedResult> = [],
+    private readonly plan?: SoakPlan,
+  ) {
     for (const result of results) this.add(result);
   }
 
@@ -71,8 +80,11 @@ export class SoakSummary {
     this.dimensions.add(result);
     this.reachability.add(result);
     this.expected.add(result);
-    this.examples.add(result);
-    this.table.add(result);
+    const entry = this.plan && entryOfSeed(this.plan, result.seed);
+    if (entry) cached(this.combinations, entry.index, () => new CombinationTotals()).add(result);
+    const named = entry ? { ...result, scenario: entry.scenario.name } : result;
+    this.examples.add(named);
+    this.table.add(named);
   }
 
   private addReach({ case: name, ...counts }: Reach): void {

@@ -1,10 +1,11 @@
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
+import { ALL_CASES } from '../../../cases/index.ts';
 import { neverRan } from '../../../reports/summary/run-warnings.ts';
+import { describeScenarios } from '../../../reports/text/scenario-table.ts';
 import { withDefects } from '../../../reports/wording/target-name.ts';
 import { factor } from '../../../reports/wording/wording.ts';
-import { ALL_CASES } from '../all-cases.ts';
-import { ENDLESS_SEEDS } from '../folder/soak-seeds.ts';
+import { describeSeeds, isEndless } from '../folder/soak-seeds.ts';
 import type { SoakReport } from './soak-report.ts';
 
 type Statistic = readonly [name: string, value: string];
@@ -18,6 +19,7 @@ const NAMES_SHOWN = 12;
 const RARE = 1000;
 
 export function caseOf(report: SoakReport): string {
+  if (report.scenarios) return describeScenarios(report.scenarios.map(({ name }) => name));
   return report.case === ALL_CASES ? 'all cases' : report.case;
 }
 
@@ -28,7 +30,7 @@ export function testedBySoak({ target, seededDefects }: SoakReport): string {
 
 /** `seeds 1..1000`. */
 export function seedsOf({ seeds: { range } }: SoakReport): string {
-  return range === ENDLESS_SEEDS ? 'seeds from 1' : `seeds ${range}`;
+  return describeSeeds(range);
 }
 
 /** `12 seeds, 70 h 10 min of virtual time in 8 h 00 min`. */
@@ -66,13 +68,16 @@ const ENDINGS = {
 export function summaryRows(report: SoakReport): Statistic[] {
   const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
   const { done, asked, range, outcomes } = report.seeds;
-  const outOf = range === ENDLESS_SEEDS ? '' : ` of ${count(asked)} (${range})`;
+  const outOf = isEndless(range) || report.scenarios ? '' : ` of ${count(asked)} (${range})`;
   const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
   const speed = `median ${factor(speedMedian)} wall time`;
   const { compared, mismatches } = determinism;
   const twice = `${counted(compared, 'seed')} run twice, ${count(mismatches)} with a different trace`;
   return [
-    ['seeds', `${count(done)}${outOf}, ${report.case}${ENDINGS[ending]}`],
+    [
+      'seeds',
+      `${count(done)}${outOf}, ${report.scenarios ? caseOf(report) : report.case}${ENDINGS[ending]}`,
+    ],
     ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
     ...tolerated(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],

@@ -1,11 +1,3 @@
-import type { Scalar } from '../../settings/scalar.ts';
-
-/** Below 100%, so that a soak in which no seed passed can never be valid. */
-export const MAX_UNKNOWN: Scalar<number> = {
-  expected: 'a percentage below 100%, such as 0.1%',
-  parse: (text) => (/^\d{1,2}(\.\d{1,4})?%$/.test(text) ? Number.parseFloat(text) : undefined),
-};
-
 /** Inconclusive seeds compared with the limit of `--max-unknown`. */
 export interface Tolerance {
   /** The limit, as a percentage of the finished seeds. */

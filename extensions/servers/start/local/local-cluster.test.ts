@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'smol-toml';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ALL_CASES } from '../../../../cases/index.ts';
 import { AFTERMATH_US } from '../../../../checker/causes/fault-table.ts';
 import { ISSUE_RUN } from '../../../../commands/reproduce/issue-32624.ts';
 import { TIPOCKET_NEMESES } from '../../../../nemesis/entries.ts';
@@ -17,7 +18,6 @@ import {
 import { replayCommand } from '../../../../runner/settings/replay-command.ts';
 import { LOCAL } from '../../../../runner/settings/servers-target.ts';
 import type { Settings } from '../../../../runner/settings/settings.ts';
-import { ALL_CASES } from '../../../../runner/soak/all-cases.ts';
 import { optionsOfSeed } from '../../../../runner/soak/generate-run.ts';
 import type { Swarm } from '../../../../runner/soak/swarm.ts';
 import { REAL_RUNS } from '../../../../runner/soak/swarm-run-time.ts';
@@ -29,7 +29,6 @@ import { type ClusterFile, readClusterFile } from '../../process/cluster-file.ts
 import { realTarget, withNodesOf } from '../../real-target.ts';
 import { onTarget } from '../../soak/generate-on-target.ts';
 import { configProblems, RELEASES } from '../../testing/release-configs.ts';
-import { withKnownPanic } from '../settled-options.ts';
 import { localCluster } from './local-cluster.ts';
 
 afterEach(() => {
@@ -193,15 +192,6 @@ describe('the releases', () => {
     expect(() => fileOf({ oomAction: 'log' })).toThrow(
       '--oom-action: TiDB v5.4.3 has no tidb_mem_oom_action',
     );
-  });
-
-  test.each<[string, Settings, string | undefined]>([
-    ['TiDB v7.5.7', {}, 'expect'],
-    ['TiDB v7.5.7', { knownPanic: 'fail' }, 'fail'],
-    ['TiDB v8.1.2', {}, undefined],
-  ])('a seed on %s with %j has --known-panic=%s', (name, settings, policy) => {
-    const version = { product: 'TiDB', name, hasEmbeddedStore: false } as const;
-    expect(withKnownPanic(optionsOf(settings), version).memory.knownPanic).toBe(policy);
   });
 });
 

@@ -1,5 +1,5 @@
 import { type Document, isMap, isScalar, isSeq, Scalar, YAMLSeq } from 'yaml';
-import { splitList } from './settings.ts';
+import { splitList } from '../settings/settings.ts';
 
 /**
  * Merges the lists of a top-level key that occurs several times, and removes the key where it has

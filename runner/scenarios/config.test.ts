@@ -2,9 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../base/usage-error.ts';
 import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
+import { resolveOptions } from '../settings/options.ts';
 import { parseConfig } from './config.ts';
-import { DEFAULTS } from './defaults.ts';
-import { resolveOptions } from './options.ts';
 
 const FILE = 'harness.config.yaml';
 const DURATION = 'expected a duration such as 90s, 1h30m or 250ms';
@@ -74,10 +73,9 @@ describe('a configuration', () => {
     expect(parseConfig('c.yaml', '# nothing yet\n')).toEqual({ settings: {} });
   });
 
-  test('that comes with the package states the defaults', () => {
+  test('that comes with the package has scenarios, and changes no default of a plain run', () => {
     const text = readFileSync(new URL('../../harness.config.yaml', import.meta.url), 'utf8');
-    const { bugs: _, nemeses: __, ...stated } = DEFAULTS;
-    expect(parseConfig(FILE, text)).toEqual({ case: 'ledger', settings: stated });
+    expect(parseConfig(FILE, text)).toEqual({ settings: {}, scenarios: expect.any(Array) });
   });
 
   const mistakes: [sentence: string, text: string, lines: string[]][] = [

@@ -1,0 +1,121 @@
+/** Turns a case and its settings into the plan from which seeds generate their runs. */
+import { resolve as resolvePath } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
+import { UsageError } from '../../base/usage-error.ts';
+import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
+import { NEMESES } from '../../nemesis/index.ts';
+import { located } from '../../runner/request/locate.ts';
+import { parseFlag } from '../../runner/request/parse-flags.ts';
+import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
+import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
+import { DEFAULT_CASE } from '../../runner/settings/defaults.ts';
+import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
+import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import { oneNamed } from '../../runner/settings/suggest.ts';
+import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
+import type { WrittenPlan } from '../../runner/settings/written-plan.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import { generatesLoad } from '../../runner/soak/generate-run.ts';
+import { GENERATOR_VERSION, type Swarm } from '../../runner/soak/swarm.ts';
+import {
+  ANY_RUNS,
+  LOCAL_RUNS,
+  LOCAL_SEARCHES,
+  REAL_RUNS,
+  REAL_SEARCHES,
+  RUN_TIME_RANGE,
+  SHORT_RUNS,
+} from '../../runner/soak/swarm-run-time.ts';
+import { withGivenFaults } from './given-faults.ts';
+import { restrictSwarm, type SoakStart } from './restrict-swarm.ts';
+import { SOAK_DEFAULTS } from './soak-options.ts';
+
+/** What the user has written. A seed generates only the rest. */
+export interface Pinned {
+  /** A case, or all of them. */
+  readonly case: string;
+  readonly settings: Settings;
+  readonly faults: WrittenPlan | undefined;
+  /** Whether a ledger keeps the load and the memory settings of its preset, as in a scenario. */
+  readonly keepsPreset?: boolean;
+}
+
+export type Planning = Pick<SoakStart, 'flags' | 'out' | 'say'>;
+
+export const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
+
+/** Throws a `UsageError` for anything that a worker would refuse. */
+export async function planSeeds(pinned: Pinned, planning: Planning): Promise<SoakPlan> {
+  const { case: name, faults } = pinned;
+  const target = targetOf(pinned.settings);
+  const settings = located({
+    ...pinned.settings,
+    ...(pinned.settings.target !== undefined && { target: absoluteName(target, resolvePath) }),
+  });
+  // Validate every name and file once, instead of in every worker.
+  const first = name === ALL_CASES ? DEFAULT_CASE : name;
+  const application = await deploymentOf(first);
+  const { options } = await loadDefinitions(
+    resolveOptions(first, settings, () => '0', application),
+  );
+  const { out: _, seed: __, required: ___, runTimeUs, excludedNemeses = [], ...given } = settings;
+  const isPaced = first !== DEFAULT_CASE && !generatesLoad(name) && application === undefined;
+  const keepsPreset = pinned.keepsPreset === true && name === DEFAULT_CASE && target.isSimulated;
+  const pins = {
+    ...(isPaced && target.isSimulated && SOAK_DEFAULTS.pacing),
+    ...pinsOfAge(name, options),
+    ...(keepsPreset && { preset: options.preset }),
+    ...given,
+    ...(given.nemeses && excludedNemeses.length > 0 && { excludedNemeses }),
+  };
+  const isFixed = runTimeUs !== undefined || application !== undefined;
+  const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
+  const chosen = parseFlag('run-time', RUN_TIME_RANGE, planning.flags.runTime) ?? fixed;
+  const runTime = chosen ?? defaultRunTime(name, target);
+  rejectLateDefects(options.bugs, runTime.toUs);
+  if (application !== undefined && excludedNemeses.length > 0) {
+    throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
+  }
+  const isLocalRotation = name === ALL_CASES && target.place.kind === 'local';
+  const generic: Swarm = {
+    pins,
+    nemeses: eligibleNemeses(excludedNemeses, planning),
+    runTime,
+    ...(!chosen && isLocalRotation && { searchTime: LOCAL_SEARCHES }),
+    ...(application && { application }),
+    ...(keepsPreset && { keepsPreset }),
+    generatorVersion: GENERATOR_VERSION,
+  };
+  const start = { ...planning, name, options };
+  const swarm = faults
+    ? await withGivenFaults(generic, faults, start, chosen !== undefined)
+    : await restrictSwarm(generic, start);
+  return { case: name, swarm, checkDeterminism: planning.flags.checkDeterminism === true };
+}
+
+function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm['runTime'] {
+  if (isSimulated) return generatesLoad(name) ? ANY_RUNS : SHORT_RUNS;
+  if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
+  return place.kind === 'local' ? LOCAL_RUNS : REAL_RUNS;
+}
+
+/** The size of an aged table follows from the preset's rate, so seeds must not draw another. */
+function pinsOfAge(name: string, options: RunOptions): Settings {
+  if (!options.caseOverrides.ledgerAgeUs) return {};
+  if (name === ALL_CASES) {
+    throw new UsageError(
+      `--ledger-age: only the ledger has an age: use ${formatCommand('soak', ['ledger'])}`,
+    );
+  }
+  rejectOversizedLedger(options);
+  return { preset: options.preset };
+}
+
+function eligibleNemeses(excluded: readonly string[], { flags }: Planning): string[] {
+  if (flags.excludeNemesis !== undefined && flags.nemesis !== undefined) {
+    throw new UsageError('--exclude-nemesis and --nemesis cannot be combined: remove one');
+  }
+  for (const name of excluded) oneNamed('nemesis', name, NEMESIS_NAMES);
+  return NEMESIS_NAMES.filter((name) => !excluded.includes(name));
+}

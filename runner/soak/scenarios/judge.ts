@@ -1,0 +1,171 @@
+/**
+ * The verdict of each scenario, which compares what the soak planned with what its seeds did. A
+ * scenario is valid only if every combination has had its seeds or its time, if none of them
+ * failed, and if each required situation arose in one of them.
+ */
+
+import { count, counted } from '../../../base/counted.ts';
+import { addCounters } from '../../../checker/counters.ts';
+import type { FaultCounters } from '../../../checker/rows/faults.ts';
+import type { MemoryCounters } from '../../../checker/rows/memory.ts';
+import type { MoneyCounters } from '../../../checker/rows/money.ts';
+import type { WorkloadCounters } from '../../../checker/rows/workload.ts';
+import type { ScenarioResult, ScenarioTotals } from '../../../reports/model/scenario-result.ts';
+import { countSituations, describeMissing } from '../../../reports/summary/situations.ts';
+import { joined } from '../../../reports/terminal/terminal.ts';
+import { joinTargets } from '../../../reports/wording/target-name.ts';
+import type { Provocation } from '../../../rules/situations.ts';
+import { SETTING_LIST } from '../../settings/settings.ts';
+import type { SoakRecord } from '../folder/soak-folder.ts';
+import { type Tolerance, toleranceOf } from '../summary/tolerance.ts';
+import {
+  countSeeds,
+  type Entry,
+  entriesOf,
+  inRunningOrder,
+  type PlannedScenario,
+} from './planned.ts';
+import { CombinationTotals } from './totals.ts';
+
+export interface ScenarioEvidence {
+  readonly record: Pick<SoakRecord, 'plan' | 'shard'>;
+  /** By the index of each combination that has a result. */
+  readonly totals: ReadonlyMap<number, CombinationTotals>;
+  /** Why the soak did not get through its scenarios, such as `the soak was interrupted`. */
+  readonly obstacle: string | undefined;
+  /** Whether seeds of any scenario may be missing from the totals, as in a merge without a shard. */
+  readonly lacksEvidence: boolean;
+  /** Whether it is merged, and one of its shards has not got through its scenarios. */
+  readonly hasUnfinishedShard: boolean;
+  /** The value of `--max-unknown`, which replaces those of the scenarios. */
+  readonly maxUnknown: number | undefined;
+}
+
+export interface JudgedScenario {
+  readonly result: ScenarioResult;
+  readonly tolerance: Tolerance;
+}
+
+/** A shard leaves out the scenarios of which it has no seed. */
+export function judgeScenarios(evidence: ScenarioEvidence): JudgedScenario[] {
+  const { plan, shard } = evidence.record;
+  const entries = entriesOf(plan).filter((entry) => countSeeds(entry, shard) > 0);
+  return (plan.scenarios ?? []).flatMap((scenario) => {
+    const own = entries.filter((entry) => entry.scenario === scenario);
+    return own.length === 0 ? [] : judge(scenario, own, evidence);
+  });
+}
+
+function judge(
+  scenario: PlannedScenario,
+  entries: readonly Entry[],
+  evidence: ScenarioEvidence,
+): JudgedScenario {
+  const totalsOf = ({ index }: Entry): CombinationTotals =>
+    evidence.totals.get(index) ?? new CombinationTotals();
+  const all = entries.map(totalsOf);
+  const percent = evidence.maxUnknown ?? scenario.maxUnknown ?? 0;
+  const unknown = all.flatMap(({ unknownSeeds }) => unknownSeeds);
+  const tolerance = toleranceOf(unknown, sumOf(all, 'seeds'), percent);
+  const shortfalls = entries.map((entry) => shortfallOf(entry, totalsOf(entry), evidence));
+  const combinations = entries.map((entry, at) => ({
+    values: entry.values,
+    range: entry.seeds,
+    ...resultOf([totalsOf(entry)], tolerance, shortfalls[at]),
+  }));
+  const counts = addCounters(all.map(({ examined }) => countSituations(examined)));
+  const required = Object.fromEntries(scenario.required.map((name) => [name, counts[name] ?? 0]));
+  // A situation may have arisen in another shard, so the merge decides.
+  const missing = evidence.record.shard ? [] : scenario.required.filter((name) => !counts[name]);
+  const lack =
+    shortfalls.find((text) => text !== undefined) ??
+    (missing.length > 0 ? describeMissing(missing, provocationAsKeys) : undefined);
+  const result = { name: scenario.name, ...resultOf(all, tolerance, lack), required, combinations };
+  return { result, tolerance };
+}
+
+const OUT_OF_TIME = 'its time ran out';
+
+/** What a combination lacks of its plan; undefined if nothing. */
+function shortfallOf(
+  entry: Entry,
+  { seeds, finalSeeds, unknownSeeds }: CombinationTotals,
+  { record, totals, obstacle, lacksEvidence, hasUnfinishedShard }: ScenarioEvidence,
+): string | undefined {
+  if (seeds === 0) return `no seed finished, because ${obstacle ?? OUT_OF_TIME}`;
+  if (lacksEvidence) return obstacle;
+  const planned = countSeeds(entry, record.shard);
+  if (!entry.scenario.isTimed && finalSeeds < planned)
+    return `only ${count(finalSeeds)} of ${counted(planned, 'seed')} finished, because ${obstacle ?? OUT_OF_TIME}`;
+  // The seeds of the other shards do not show whether it had its time in that one.
+  if (entry.scenario.isTimed && hasUnfinishedShard) return 'a shard did not finish';
+  const wasCutOff = entry.scenario.isTimed && !hasSuccessor(entry, record.plan, totals);
+  if (wasCutOff && obstacle !== undefined) return `${obstacle} before its time was up`;
+  // The tolerance of a scenario must not excuse a combination that has shown nothing.
+  return unknownSeeds.length === seeds ? 'no seed has a verdict' : undefined;
+}
+
+/** A combination has had its time if one that runs after it has a result. */
+export function hasSuccessor(
+  entry: Entry,
+  plan: SoakRecord['plan'],
+  totals: ScenarioEvidence['totals'],
+): boolean {
+  const order = inRunningOrder(entriesOf(plan));
+  return order.slice(order.indexOf(entry) + 1).some(({ index }) => totals.has(index));
+}
+
+interface RowCounters {
+  readonly money?: MoneyCounters;
+  readonly workload?: WorkloadCounters;
+  readonly faults?: FaultCounters;
+  readonly memory?: MemoryCounters;
+}
+
+function resultOf(
+  all: readonly CombinationTotals[],
+  { exceeded }: Tolerance,
+  lack: string | undefined,
+): ScenarioTotals {
+  const [seeds, invalid] = [sumOf(all, 'seeds'), sumOf(all, 'invalidSeeds')];
+  const unknown = all.reduce((sum, { unknownSeeds }) => sum + unknownSeeds.length, 0);
+  const errors = sumOf(all, 'harnessErrors');
+  const isOpen = lack !== undefined || errors > 0 || (unknown > 0 && exceeded);
+  const some = (n: number, what: string): string | false =>
+    n > 0 && `${count(n)} of ${counted(seeds, 'seed')} ${what}`;
+  const causes = [
+    some(invalid, 'failed'),
+    some(errors, 'ended with a harness error'),
+    some(unknown, exceeded ? 'had no verdict' : 'had no verdict, which is tolerated'),
+    invalid === 0 && lack,
+  ];
+  const sums = addCounters(all.map(({ counters }) => counters.total)) as RowCounters;
+  const { total = 0, spilled = 0, cancelled = 0, panicked = 0 } = sums.memory?.breaches ?? {};
+  return {
+    verdict: invalid > 0 ? 'invalid' : isOpen ? 'unknown' : 'valid',
+    cause: joined(causes, '; ') || `${counted(seeds, 'seed')} passed`,
+    target: joinTargets(all.flatMap(({ targets }) => [...targets])),
+    seeds,
+    invalidSeeds: invalid,
+    operations: (sums.money?.transfers ?? 0) + (sums.workload?.operations ?? 0),
+    faults: sums.faults?.effective ?? 0,
+    breaches: { total, spilled, cancelled, panicked },
+    simulatedSeconds: sumOf(all, 'simulatedSeconds'),
+  };
+}
+
+function sumOf(
+  all: readonly CombinationTotals[],
+  field: 'seeds' | 'invalidSeeds' | 'harnessErrors' | 'simulatedSeconds',
+): number {
+  return all.reduce((sum, totals) => sum + totals[field], 0);
+}
+
+/** `ledger.quota-probe: on and memory.oom-action: cancel`. */
+function provocationAsKeys(provoke: Provocation): string {
+  const keyOf = (flag: string): string =>
+    SETTING_LIST.find(([, setting]) => setting.flag === flag)?.[1].key.join('.') ?? flag;
+  return Object.entries(provoke)
+    .map(([flag, value]) => `${keyOf(flag)}: ${value}`)
+    .join(' and ');
+}

@@ -1,0 +1,146 @@
+/** The verdict of a soak: that of its worst seed, and at best unknown if planned work is missing. */
+import { sum } from 'simple-statistics';
+import { count, counted } from '../../../base/counted.ts';
+import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
+import { OUTCOMES } from '../../../reports/model/soak-outcome.ts';
+import { countSituations, describeMissing } from '../../../reports/summary/situations.ts';
+import { joined } from '../../../reports/terminal/terminal.ts';
+import { EXIT } from '../../store/exit-code.ts';
+import { compareSeeds } from '../folder/seed-result.ts';
+import type { SoakRecord } from '../folder/soak-folder.ts';
+import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
+import { type JudgedScenario, judgeScenarios } from '../scenarios/judge.ts';
+import type { SoakEnd } from './soak-end.ts';
+import type { SoakReport } from './soak-report.ts';
+import { type Tolerance, toleranceOf } from './tolerance.ts';
+
+export interface SoakVerdict extends Pick<SoakReport, 'verdict' | 'exitCode'> {
+  readonly tolerance: Tolerance | undefined;
+  readonly scenarios: readonly ScenarioResult[] | undefined;
+  /** What it lacks of its plan although no seed has failed; empty if nothing. */
+  readonly shortfall: string;
+}
+
+/** @param maxUnknown the value of `--max-unknown` */
+export function judgeSoak(
+  record: SoakRecord,
+  end: SoakEnd,
+  maxUnknown: number | undefined,
+): SoakVerdict {
+  const { summary, ending, missing = [] } = end;
+  const judged =
+    record.plan.scenarios &&
+    judgeScenarios({
+      record,
+      totals: summary.combinations,
+      obstacle: obstacleOf(end),
+      lacksEvidence: ending === 'damaged' || missing.length > 0,
+      hasUnfinishedShard: end.missing !== undefined && ending !== 'complete',
+      maxUnknown,
+    });
+  const unknown = summary.unknownSeeds.toSorted(compareSeeds);
+  const ofFlag =
+    maxUnknown === undefined ? undefined : toleranceOf(unknown, summary.seeds, maxUnknown);
+  const tolerance = judged ? toleranceOfScenarios(judged, unknown) : ofFlag;
+  const scenarios = judged?.map(({ result }) => result);
+  const shortfall = scenarios ? openScenarios(scenarios) : missingSituations(record, end);
+  const ofSeeds = verdictOfSeeds(end, tolerance);
+  const isOpen = ofSeeds.verdict === 'valid' && shortfall !== '';
+  const verdict = isOpen ? ({ verdict: 'unknown', exitCode: EXIT.unknown } as const) : ofSeeds;
+  return { ...verdict, tolerance, scenarios, shortfall };
+}
+
+function obstacleOf({ ending, missing = [] }: SoakEnd): string | undefined {
+  if (missing.length > 0) return 'a shard is missing';
+  const obstacles = {
+    complete: undefined,
+    time: undefined,
+    failure: 'the soak ended at its first failure',
+    stopped: 'the soak was interrupted',
+    damaged: 'the files of the soak are damaged',
+    failed: 'the soak was aborted',
+  };
+  return obstacles[ending];
+}
+
+/** Each scenario has its own limit. The one that was exceeded, or else reached, is stated. */
+function toleranceOfScenarios(
+  judged: readonly JudgedScenario[],
+  seeds: readonly string[],
+): Tolerance | undefined {
+  const used = judged.map(({ tolerance }) => tolerance).filter((one) => one.seeds.length > 0);
+  const shown = used.find(({ exceeded }) => exceeded) ?? used[0];
+  return shown && { ...shown, seeds, allowed: sum(used.map(({ allowed }) => allowed)) };
+}
+
+function openScenarios(scenarios: readonly ScenarioResult[]): string {
+  const open = scenarios.filter(({ verdict }) => verdict === 'unknown');
+  const [first] = open;
+  if (first === undefined) return '';
+  const others = open.length > 1 ? ` and ${counted(open.length - 1, 'other')} are` : ' is';
+  return `scenario ${first.name}${others} unknown`;
+}
+
+/** A situation may have arisen in another shard, so the merge decides. */
+function missingSituations({ plan, shard }: SoakRecord, { summary }: SoakEnd): string {
+  if (plan.required === undefined || shard !== undefined) return '';
+  const { counters = {} } = summary.coverage.fields();
+  const { exercised } = summary.coverage;
+  const counts = countSituations({ counters, exercised, unexercised: [] });
+  const missing = plan.required.filter((name) => !counts[name]);
+  return missing.length === 0 ? '' : describeMissing(missing);
+}
+
+/** @param causes the number of its distinct failures */
+export function causeOfSoak(end: SoakEnd, causes: number, judged: SoakVerdict): string {
+  const ofSeeds = causeOfSeeds(end, causes, judged.tolerance);
+  return joined([ofSeeds, end.summary.seeds > 0 && judged.shortfall], '; ');
+}
+
+/** The worst outcome decides; a soak that did not finish is at best unknown. */
+function verdictOfSeeds(
+  { summary, ending }: SoakEnd,
+  tolerance: Tolerance | undefined,
+): Pick<SoakReport, 'verdict' | 'exitCode'> {
+  const worst = OUTCOMES.findLast((outcome) => summary.outcomes[outcome] > 0) ?? 'valid';
+  const isTolerated = worst === 'unknown' && tolerance?.exceeded === false;
+  if (worst !== 'valid' && !isTolerated) {
+    return { verdict: verdictOfOutcome(worst), exitCode: exitCodeOfOutcome(worst) };
+  }
+  if (ending === 'failed') return { verdict: 'unknown', exitCode: EXIT.crashed };
+  if (ending === 'stopped' || ending === 'damaged' || summary.seeds === 0) {
+    return { verdict: 'unknown', exitCode: EXIT.unknown };
+  }
+  return { verdict: 'valid', exitCode: EXIT.valid };
+}
+
+/** `323 valid, 0 invalid, 3 unknown (2 distinct causes)`. */
+function causeOfSeeds(end: SoakEnd, causes: number, tolerance: Tolerance | undefined): string {
+  const { seeds, outcomes, verdicts, withNewerGenerator: newer } = end.summary;
+  if (seeds === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
+  const { valid, unknown } = outcomes;
+  const failed = verdicts.invalid;
+  const errors = seeds - valid - unknown - failed;
+  const counts = [
+    `${count(valid)} valid, ${count(failed)} invalid, ${count(unknown)} unknown`,
+    errors > 0 && `, ${counted(errors, 'harness error')}`,
+    causes > 0 && ` (${counted(causes, 'distinct cause')})`,
+  ];
+  const limit =
+    tolerance !== undefined &&
+    unknown > 0 &&
+    `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% unknown`;
+  const { earlierSeeds = 0 } = end;
+  const resumed = earlierSeeds > 0 && `resumed after ${counted(earlierSeeds, 'seed')}`;
+  const mixed =
+    newer > 0 &&
+    `an earlier release began this soak, and ${counted(newer, 'seed')} used today's generator`;
+  return joined([joined(counts, ''), limit, whyIncomplete(end), resumed, mixed], '; ');
+}
+
+function whyIncomplete({ ending, error, missing = [] }: SoakEnd): string {
+  if (missing.length > 0) return `missing shards: ${missing.join(', ')}`;
+  if (ending === 'damaged') return `its files are damaged: ${error}`;
+  if (ending === 'failed') return `the soak was aborted: ${error}`;
+  return ending === 'stopped' ? 'the soak was interrupted' : '';
+}
