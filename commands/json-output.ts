@@ -6,10 +6,10 @@
 
 export type { Op } from '../checker/history.ts';
 export type { ResultComparison } from '../reports/model/comparison.ts';
+export type { DocumentedSummary } from '../reports/model/coverage.ts';
 export type { QuotaReport } from '../reports/model/quota-sweep.ts';
 export type { RepeatedFindings } from '../reports/model/repeated-findings.ts';
 export type { Reproduction } from '../reports/model/reproduction.ts';
-export type { RunSummary } from '../reports/model/run-summary.ts';
 export type { ShrinkReport } from '../reports/model/shrink-report.ts';
 export type { ReplayAnswer } from '../runner/run/replay.ts';
 export type { SeedResult } from '../runner/soak/folder/seed-result.ts';

@@ -86,8 +86,10 @@ describe.each(ARCHIVES)('%s', (archive) => {
         expect(record.summary?.violations?.[0]?.harm).toBeDefined();
       folder.writeRecord(record);
       if (report !== undefined) folder.writeReport(report);
-      expect(folder.readRecord().summary).toEqual(record.summary);
-      expect(folder.readReport()).toEqual(report);
+      for (const file of [FILES.run, FILES.report])
+        expect(project.json(relative(project.folder, path), file).summary).toMatchObject(summary);
+      expect(folder.readRecord()).toMatchObject({ options: record.options, historyFormat: 1 });
+      expect(folder.readReport()).toMatchObject(report ?? {});
     }
   });
 

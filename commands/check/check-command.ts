@@ -12,7 +12,7 @@ import { oneNamed } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';
 import { readEach, reportUnreadable, type UnreadableFile } from '../shared/each-file.ts';
-import { terminal } from '../shared/output.ts';
+import { printJson, terminal } from '../shared/output.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
 import type { CheckFlags } from './check-options.ts';
 import { historyChunks, isSegment } from './history-files.ts';
@@ -36,7 +36,7 @@ export async function checkCommand(files: readonly string[], flags: CheckFlags):
   const verdict = histories.map((history) => history.verdict).reduce(worst, atBest);
   if (flags.json === true) {
     const result: CheckReport = { schema: 'wavetank.check/1', verdict, histories, unreadable };
-    process.stdout.write(`${JSON.stringify(result)}\n`);
+    printJson(result);
   }
   return unreadable.length > 0 && verdict !== 'invalid' ? EXIT.usage : EXIT[verdict];
 }

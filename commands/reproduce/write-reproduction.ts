@@ -7,6 +7,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { markPanics } from '../../runner/report/mark-panics.ts';
 import { replaceFile } from '../../runner/store/claim/own-files.ts';
+import { documented } from '../../runner/store/json-fields.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { REPRODUCTION } from '../../runner/store/read/report.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
@@ -24,7 +25,7 @@ export function writeReproduction(out: string, startedAt: string, report: Reprod
   const page = join(folder, FILES.html);
   replaceFile(
     join(folder, FILES.report),
-    `${JSON.stringify(REPRODUCTION.stamp(report), null, 2)}\n`,
+    `${JSON.stringify(REPRODUCTION.stamp(documented(report)), null, 2)}\n`,
   );
   replaceFile(page, reproductionPage(folder, report));
   return page;

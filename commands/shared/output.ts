@@ -2,6 +2,7 @@ import { fitLines } from '../../reports/terminal/fit-lines.ts';
 import type { TextOptions } from '../../reports/terminal/terminal.ts';
 import { RESULT_COLUMNS } from '../../reports/text/row-lines.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import { documented } from '../../runner/store/json-fields.ts';
 import { pasteable } from '../flags/pasteable.ts';
 
 /** Returns a function that prints progress to standard error, except with `--quiet`. */
@@ -12,11 +13,15 @@ export function sayFor({ quiet }: OutputFlags): (text: string) => void {
 /** Prints a result as JSON, or as text whose commands can be pasted into this shell. */
 export function printResult(
   { json, verbose }: OutputFlags,
-  result: unknown,
+  result: object,
   render: (options: TextOptions) => string,
 ): void {
-  if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
+  if (json) printJson(result);
   else print(pasteable(render({ ...terminal(), verbose: verbose === true })));
+}
+
+export function printJson(result: object): void {
+  process.stdout.write(`${JSON.stringify(documented(result))}\n`);
 }
 
 /** Prints text for a person, so that a terminal breaks no word of it. */

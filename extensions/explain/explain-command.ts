@@ -3,6 +3,7 @@
  * format of its log collector, classified, and assigned to a statement by connection and time. Only
  * figures and outcomes that the log contains are reported.
  */
+
 import { UsageError } from '../../base/usage-error.ts';
 import { fileChunks } from '../../commands/check/history-files.ts';
 import {
@@ -10,7 +11,7 @@ import {
   reportUnreadable,
   type UnreadableFile,
 } from '../../commands/shared/each-file.ts';
-import { print, terminal } from '../../commands/shared/output.ts';
+import { print, printJson, terminal } from '../../commands/shared/output.ts';
 import { withoutRotationTime } from '../../runner/logs/log-time.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
@@ -60,7 +61,7 @@ export async function explainCommand(
     logs,
     unreadable,
   };
-  if (flags.json === true) process.stdout.write(`${JSON.stringify(result)}\n`);
+  if (flags.json === true) printJson(result);
   else print(renderExplanation(result, terminal().columns));
   return failed.length > 0 ? EXIT.usage : EXIT.valid;
 }

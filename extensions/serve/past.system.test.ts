@@ -13,6 +13,7 @@ import { type RunOptions, resolveOptions } from '../../runner/settings/options.t
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
+import { BARE_REPORT } from '../../testing/samples/bare-report.ts';
 import { HURRY_US } from './hurry.ts';
 import { readMoment } from './moment.ts';
 import { type Past, pastOf } from './past.ts';
@@ -170,9 +171,10 @@ describe('the value of --at', () => {
       mkdirSync(folder, { recursive: true });
       writeFileSync(join(folder, FILES.run), '{}');
     }
-    const report = { summary: { verdict: 'invalid' }, firstViolation: { atUs: 12_345_678 } };
+    const report = { ...BARE_REPORT, firstViolation: { atUs: 12_345_678 } };
     writeFileSync(join(run, FILES.report), JSON.stringify(report));
-    writeFileSync(join(well, FILES.report), '{"summary":{"verdict":"valid"}}');
+    const summary = { ...BARE_REPORT.summary, verdict: 'valid' };
+    writeFileSync(join(well, FILES.report), JSON.stringify({ ...BARE_REPORT, summary }));
   });
   afterAll(() => rmSync(out, { recursive: true }));
 

@@ -9,9 +9,8 @@ test.each([
 ])('after the breaches %o, the error of a verification is one of %o', (counts, endings) => {
   const { summary } = sampleReport({ verdict: 'valid', hours: 0.01 });
   const breaches = { total: 3, spilled: 1, duringFaults: 0, ...counts };
-  const coverage = { transfers: 1, operations: 0, faults: 0, verifications: 1, breaches };
   const drawn = drawnVerifications({
-    summary: { ...summary, coverage },
+    summary: { ...summary, counters: { memory: { breaches } } },
     verificationUsage: [
       { atUs: 1, ending: 'spilled', quotaBytes: 8 },
       { atUs: 2, ending: 'cancelled', quotaBytes: 8 },

@@ -1,6 +1,8 @@
 /** The ledger's verifications, each with when and how it ended. */
+
 import type { PressureEnding } from '../../checker/quota/pressure-record.ts';
 import type { VerificationUsage } from '../model/real-cluster.ts';
+import { countersOf } from '../model/result-counters.ts';
 import type { RunReport } from '../model/run-report.ts';
 import { panickedStatement } from '../wording/panics.ts';
 
@@ -18,8 +20,8 @@ const ERRORS = ['panicked', 'cancelled', 'interrupted'] as const;
 export function drawnVerifications(
   report: Pick<RunReport, 'summary' | 'headline' | 'memory' | 'realCluster' | 'verificationUsage'>,
 ): DrawnVerification[] {
-  const { coverage } = report.summary;
-  const breaches = coverage?.verificationBreaches ?? coverage?.breaches;
+  const { memory } = countersOf(report.summary);
+  const breaches = memory?.verification ?? memory?.breaches;
   const [worst = 'cancelled', ...others] = ERRORS.filter((ending) => breaches?.[ending]);
   const panickedAtUs = panickedStatement(report)?.beganUs;
   const usages = report.verificationUsage ?? report.realCluster?.verifications ?? [];

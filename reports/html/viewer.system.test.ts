@@ -288,7 +288,6 @@ describe('a valid ledger run', () => {
       panicked: 0,
       duringFaults: 0,
     };
-    const coverage = { transfers: 9, operations: 0, faults: 1, verifications: 6, breaches };
     const counters = {
       money: { transfers: 9, verifications: 6, otherOperations: 0 },
       memory: { breaches },
@@ -303,7 +302,7 @@ describe('a valid ledger run', () => {
       quotaBytes: 4096,
       memoryBytes: 3000 + 1000 * at,
     }));
-    return { ...rest, verificationUsage, summary: { ...summary, coverage, counters } };
+    return { ...rest, verificationUsage, summary: { ...summary, counters } };
   };
 
   it('opens with tiles and one chart, and claims nothing about an unreached quota', async () => {

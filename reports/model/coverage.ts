@@ -1,6 +1,7 @@
 import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
 import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
+import type { RunSummary } from './run-summary.ts';
 
 /** How much a run exercised: the main ones of its `counters`, in a fixed form. */
 export interface Coverage {
@@ -26,4 +27,10 @@ export interface Coverage {
   readonly downtime?: readonly Downtime[];
   /** The periods whose load was compared with an undisturbed one; absent if there were none. */
   readonly recovery?: RecoveryCounts;
+}
+
+/** Output of `run --json`. */
+export interface DocumentedSummary extends RunSummary {
+  /** How much the run exercised; absent if its counters were not recorded. */
+  readonly coverage?: Coverage;
 }

@@ -1,4 +1,4 @@
-import type { RunSummary } from './run-summary.ts';
+import type { DocumentedSummary } from './coverage.ts';
 
 /** Result of a reproduction: the JSON value that every rendering starts from. */
 
@@ -30,7 +30,7 @@ export interface ColumnResult {
   /** The verdict that is required for the issue to count as reproduced. */
   readonly expected: 'invalid' | 'valid';
   /** Absent if the worker returned no result; `trouble` then says why. */
-  readonly summary?: RunSummary;
+  readonly summary?: DocumentedSummary;
   readonly trouble: string;
   /** The log of the run's worst statement; empty if no memory action ran. */
   readonly lines: readonly LineRun[];

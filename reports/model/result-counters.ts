@@ -1,4 +1,10 @@
 import type { Counters } from '../../checker/counters.ts';
+import type { ErrorCounters } from '../../checker/rows/errors.ts';
+import type { FaultCounters } from '../../checker/rows/faults.ts';
+import type { MemoryCounters } from '../../checker/rows/memory.ts';
+import type { MoneyCounters } from '../../checker/rows/money.ts';
+import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
+import type { WorkloadCounters } from '../../checker/rows/workload.ts';
 
 /**
  * The counters of a run, or their sums over the seeds of a soak. Each check has those under the
@@ -12,4 +18,18 @@ export interface ResultCounters extends Counters {
   readonly rows?: Readonly<Record<string, { readonly runs: number; readonly undecided: number }>>;
   /** For each check that ended with an exception, the runs in which it did. */
   readonly failedChecks?: Readonly<Record<string, number>>;
+}
+
+/** The counters of the built-in rows. */
+export type RowCounters = {
+  readonly money?: MoneyCounters;
+  readonly workload?: WorkloadCounters;
+  readonly memory?: MemoryCounters;
+  readonly faults?: FaultCounters;
+  readonly errors?: ErrorCounters;
+  readonly recovery?: RecoveryCounts;
+};
+
+export function countersOf({ counters }: { readonly counters: ResultCounters }): RowCounters {
+  return counters as RowCounters;
 }

@@ -7,11 +7,10 @@ import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { BaseComparison } from './base-comparison.ts';
-import type { Coverage } from './coverage.ts';
 import type { ServersSummary } from './real-cluster.ts';
 import type { ResultCounters } from './result-counters.ts';
 
-/** Output of `--json`. Seconds are virtual unless the name says otherwise. */
+/** The result of a run. Seconds are virtual unless the name says otherwise. */
 export interface RunSummary extends FailureAdvice {
   /** Name and version of this format. */
   readonly schema: 'wavetank.run/1';
@@ -80,8 +79,6 @@ export interface RunSummary extends FailureAdvice {
   readonly memory?: MemorySummary;
   /** The counters of its checks, from which the rows of the result are written. */
   readonly counters: ResultCounters;
-  /** How much the run exercised. */
-  readonly coverage?: Coverage;
   /** The load in each rest, in each long outage of a minority, and after the heal. */
   readonly recovery?: readonly RecoveryPeriod[];
   /** How often each requested style, schema change, table feature and switch was in effect. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { countDowntime } from '../../checker/recovery/merged-downtime.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
 import { violationsOfRun } from '../../runner/signatures/violations.ts';
-import type { CoverageCounters } from '../../runner/store/json-fields.ts';
+import type { RowCounters } from '../model/result-counters.ts';
 import type { ReportedCheck } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { rowLines } from '../text/row-lines.ts';
@@ -10,7 +10,7 @@ import { withVerdictCounts } from './result-counters.ts';
 import { rowsOfRun } from './run-rows.ts';
 
 const breaches = { total: 2247, spilled: 770, cancelled: 1099, panicked: 0, duringFaults: 9 };
-const COUNTERS: CoverageCounters = {
+const COUNTERS: RowCounters = {
   money: { transfers: 67_259, verifications: 863, otherOperations: 0 },
   memory: { breaches },
   faults: { effective: 1426 },
@@ -24,7 +24,7 @@ function check(name: string, verdict = 'valid', more: Partial<ReportedCheck> = {
 
 const idle = (name: string): ReportedCheck => check(name, 'valid', { examined: 0 });
 
-function textOf(checks: ReportedCheck[], changes: CoverageCounters = {}, verbose = false): string {
+function textOf(checks: ReportedCheck[], changes: RowCounters = {}, verbose = false): string {
   const summary = {
     hash: '1',
     checks,

@@ -47,9 +47,9 @@ function detailsOf(report: RunReport, options: TextOptions): string {
   const isApplication = report.headline?.evidence?.component === 'application';
   const statements =
     isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';
-  const { verdict, cause, coverage } = report.summary;
+  const { verdict, cause } = report.summary;
   const shown = joined([
-    verdict === 'valid' && coverage && oneLine(cause),
+    verdict === 'valid' && report.summary.counters.rows && oneLine(cause),
     describeLastNew(report.contract?.matrix),
   ]);
   return joined([counters(report), shown, joined(failed), evidence, statements], '\n\n');

@@ -212,7 +212,6 @@ function summarize(
     ...(memory === undefined ? {} : { memory }),
     ...(result.ofServers && { servers: result.ofServers.summary }),
     counters,
-    coverage,
     ...(result.recovery?.length && { recovery: result.recovery }),
     ...(result.errors && { errors: result.errors }),
     ...(input.case.warnings?.size && { caseWarnings: [...input.case.warnings] }),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import { countersOf } from '../../reports/model/result-counters.ts';
 import { reportInMemory } from '../../testing/runs/failure-in-memory.ts';
 import { decidePlan } from './decide-plan.ts';
 import { resolveOptions } from './options.ts';
@@ -17,7 +18,7 @@ test('a scale at which no transfer fits is refused with the smallest one that wo
   const { summary } = await reportInMemory(
     ledger({ ...brief, scaleDenominator: SIMULATION.smallestScale }),
   );
-  expect(summary.coverage?.transfers).toBeGreaterThan(0);
+  expect(countersOf(summary).money?.transfers).toBeGreaterThan(0);
 });
 
 test('a run leaves an excluded nemesis out of the mix, and its command says so', () => {

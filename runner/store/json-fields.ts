@@ -1,33 +1,37 @@
 /**
- * The fields of `--json` that scripts have long relied on. They are written from counters and
- * violations here, and `upgrade/` reads them back from results that have nothing else.
+ * The writer of the documented JSON. Scripts rely on fields that only repeat a result's counters
+ * and violations. They are added here, and `upgrade/` reads them back from results that have
+ * nothing else.
  */
+
 import { totalOf } from '../../checker/counters.ts';
 import { downtimeIn } from '../../checker/recovery/merged-downtime.ts';
-import type { ErrorCounters } from '../../checker/rows/errors.ts';
-import type { FaultCounters } from '../../checker/rows/faults.ts';
-import type { MemoryCounters } from '../../checker/rows/memory.ts';
-import type { MoneyCounters } from '../../checker/rows/money.ts';
-import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
-import type { WorkloadCounters } from '../../checker/rows/workload.ts';
-import type { Coverage } from '../../reports/model/coverage.ts';
-import type { ResultCounters } from '../../reports/model/result-counters.ts';
+import type { Coverage, DocumentedSummary } from '../../reports/model/coverage.ts';
+import type { Reproduction } from '../../reports/model/reproduction.ts';
+import { countersOf, type ResultCounters } from '../../reports/model/result-counters.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { Violation } from '../../rules/violation.ts';
-
-/** The counters that `coverage` repeats. */
-export type CoverageCounters = {
-  readonly money?: MoneyCounters;
-  readonly workload?: WorkloadCounters;
-  readonly memory?: MemoryCounters;
-  readonly faults?: FaultCounters;
-  readonly errors?: ErrorCounters;
-  readonly recovery?: RecoveryCounts;
-};
 
 const NO_BREACH = { total: 0, spilled: 0, cancelled: 0, panicked: 0, duringFaults: 0 };
 
+/** A result as `--json` prints it and as it is stored. */
+export function documented<Result extends object>(result: Result): Result {
+  const { schema } = result as { readonly schema?: string };
+  if (schema === 'wavetank.run/1') return { ...result, ...documentedSummary(result as RunSummary) };
+  if (schema !== 'wavetank.reproduce/1') return result;
+  const columns = (result as Reproduction).columns.map((column) =>
+    column.summary ? { ...column, summary: documentedSummary(column.summary) } : column,
+  );
+  return { ...result, columns };
+}
+
+export function documentedSummary(summary: RunSummary): DocumentedSummary {
+  const { counters } = summary;
+  return counters.rows === undefined ? summary : { ...summary, coverage: coverageOf(counters) };
+}
+
 export function coverageOf(counters: ResultCounters): Coverage {
-  const { money, workload, memory, faults, errors, recovery } = counters as CoverageCounters;
+  const { money, workload, memory, faults, errors, recovery } = countersOf({ counters });
   return {
     transfers: money?.transfers ?? 0,
     operations: (money?.otherOperations ?? 0) + (workload?.operations ?? 0),

@@ -165,10 +165,13 @@ function run(seed, folder, options) {
 }
 
 function summary(seed, runDir, verdict, exitCode, name, cause) {
+  const violation = { signature: name, rule: name, check: name, component: 'unknown', cause };
+  const harm = verdict === 'invalid' && { harm: exitCode === 4 ? 'no progress' : 'corrupt data' };
   return {
     schema: 'wavetank.run/1', verdict, exitCode, cause, seed, runDir, hash: 'abc' + seed,
     simulatedSeconds: 100, wallSeconds: 2, peakMemoryBytes: 1000,
-    check: verdict === 'valid' ? '' : name, checks: [{ name, verdict, cause }],
+    check: verdict === 'valid' ? '' : name, checks: [{ name, verdict, cause }], counters: {},
+    ...(verdict !== 'valid' && { violations: [{ ...violation, ...harm }] }),
     ...(cause.startsWith('interrupted') && { interrupted: true }),
   };
 }

@@ -36,6 +36,7 @@ const CHECKER = '^checker/';
 const CASES = '^cases/';
 const NEMESIS = '^nemesis/';
 const RUNNER = '^runner/';
+const MIGRATIONS = '^runner/store/upgrade/';
 const COMMANDS = '^commands/';
 const REPORTS = '^reports/';
 const CLUSTER = '^cluster/';
@@ -92,7 +93,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^nemesis/faults/fault-kinds\\.ts$',
       '^checker/contract/(?:finding|scenario-sql|signature|triggers)\\.ts$',
       // Each check puts its own counters into words.
-      '^checker/(?:counters|quota/breach-counts|recovery/downtime-words)\\.ts$',
+      '^checker/(?:counters|quota/(?:breach-counts|pressure-counts|pressure-words)|recovery/(?:downtime-words|merged-downtime))\\.ts$',
       '^checker/rows/',
       // The statements of a transfer follow from its value in the history.
       '^cases/ledger/ledger-sql\\.ts$',
@@ -245,6 +246,13 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
       ],
       dependencyTypesNot: ['type-only'],
     },
+  },
+  {
+    name: 'only-readers-import-migrations',
+    comment: 'all other code sees the results of earlier releases in the model of today',
+    severity: 'error',
+    from: { pathNot: [MIGRATIONS, '^runner/(?:store|soak)/read/', TESTS] },
+    to: { path: MIGRATIONS },
   },
   {
     name: 'no-cycle',

@@ -82,6 +82,7 @@ test.each([
     'cluster/sim/b.ts',
     'mvcc-knows-types-only',
   ],
+  ['a command that uses a migration', 'commands/a.ts', 'runner/store/upgrade/b.ts', 'only-readers'],
   ['a module that uses the assembly', 'cluster/pd/a.ts', 'cluster/cluster.ts', 'pd-imports'],
   [
     'shared code that uses a module',

@@ -58,7 +58,6 @@ export function samplePanic(changes: Partial<WorstStatement> = {}, cancelled = 0
     summary: {
       ...report.summary,
       memory: { quota: QUOTA, peakTracked: 18 * MIB, actions: { cancel: 150, spill: 2 } },
-      coverage: { transfers: 9, operations: 0, faults: 1, verifications: 6, breaches },
       counters: { memory: { breaches } },
     },
     checks: [{ name: violated, verdict: 'invalid', cause: sentence, ops: [], atUs }],

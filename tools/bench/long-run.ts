@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { LedgerOptions } from '../../cases/ledger/ledger-options.ts';
+import { countersOf } from '../../reports/model/result-counters.ts';
 import { type Progress, progressOn } from '../../runner/run/progress.ts';
 import { run } from '../../runner/run/run.ts';
 import { type CaseOverrides, resolveOptions } from '../../runner/settings/options.ts';
@@ -42,7 +43,7 @@ export async function longRun(hours: number, overrides: CaseOverrides = {}): Pro
   });
   progress.done();
   const [before = 0, after = 0] = cpuAtHours.slice(hours - 1);
-  const transfers = summary.coverage?.transfers ?? 0;
+  const transfers = countersOf(summary).money?.transfers ?? 0;
   const figures = {
     transfers,
     'events per transfer': summary.events / transfers,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import type { RunSummary } from '../../commands/json-output.ts';
+import type { DocumentedSummary } from '../../commands/json-output.ts';
 import { packageRoot } from '../../package-root.ts';
 import { writeJsonTypes } from './write-json-types.ts';
 
@@ -20,8 +20,9 @@ test('the types of the JSON output compile on their own', async () => {
 });
 
 test('they keep their comments and literal values', () => {
-  const schema: RunSummary['schema'] = 'wavetank.run/1';
-  expect(text).toMatch(new RegExp(`interface RunSummary [^}]*'${schema}'`));
+  const schema: DocumentedSummary['schema'] = 'wavetank.run/1';
+  expect(text).toMatch(/interface RunSummary extends RunResult [^}]*coverage\?: Coverage/);
+  expect(text).toMatch(new RegExp(`interface RunResult [^}]*'${schema}'`));
   expect(text).toContain("type VerdictKind = 'valid' | 'unknown' | 'invalid';");
   expect(text).toContain('/** The worst verdict of all checks. */');
 });

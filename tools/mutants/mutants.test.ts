@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
-import { RUN_REPORT } from '../../runner/store/read/report.ts';
+import { BARE_REPORT } from '../../testing/samples/bare-report.ts';
 import {
   describeFaults,
   fault,
@@ -86,7 +86,7 @@ const cause = verdict === 'valid' ? 'all checks passed' : 'tso.increasing: node 
 const checks = [{ name: 'cluster.invariants', rule: 'tso.increasing', verdict, cause, ops: [], atUs: 15_000_000 }];
 const phases = [{ name: 'setup', fromUs: 0 }, { name: 'safety', fromUs: 10_000_000 }];
 const summary = { schema: 'wavetank.run/1', verdict, cause, runDir, checks, wallSeconds: 2 };
-const report = { format: ${RUN_REPORT.current}, summary, checks, phases, faults: [], plan: [], nodes: [], keyOperations: [] };
+const report = { ...${JSON.stringify(BARE_REPORT)}, summary, checks, phases };
 writeFileSync(join(runDir, 'report.json'), JSON.stringify(report));
 process.send({ answer: summary, residentBytes: 1000 });
 });

@@ -1,4 +1,5 @@
 /** Runs if a `tidb-server` is on the PATH. The defects are those of v8.5.0. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { Choices } from '../../../cases/shared/choices.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
+import { countersOf } from '../../../reports/model/result-counters.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { MissingProgram, optionalProgram } from '../../../testing/programs/system-package.ts';
@@ -98,7 +100,7 @@ test('run memory exceeds quotas, fills its matrix, and sees all the evidence', a
   const { summary, contract }: RunReport = JSON.parse(
     readFileSync(join(folder, JSON.parse(stdout).runDir, 'report.json'), 'utf8'),
   );
-  expect(summary.coverage?.breaches.total).toBeGreaterThan(0);
+  expect(countersOf(summary).memory?.breaches.total).toBeGreaterThan(0);
   expect(contract?.matrix.length).toBeGreaterThan(0);
   expect(contract?.notExamined).toEqual([]);
 });

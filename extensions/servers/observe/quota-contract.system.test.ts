@@ -1,9 +1,11 @@
 /** The quota contract over `mysql://`, with `wavetank serve` in the role of an existing server. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test, vi } from 'vitest';
+import { countersOf } from '../../../reports/model/result-counters.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 
@@ -41,8 +43,8 @@ const checkOf = ({ checks }: RunSummary, name: string) => checks.find((each) => 
 test.concurrent('on v8.5.0 the run is valid and counts its breaches', async () => {
   const summary = await runAgainst([], ['--accounts=3000', '--run-time=3s']);
   expect(summary.verdict).toBe('valid');
-  expect(summary.coverage?.breaches.spilled).toBeGreaterThan(0);
-  expect(summary.coverage?.breaches.cancelled).toBeGreaterThan(0);
+  expect(countersOf(summary).memory?.breaches.spilled).toBeGreaterThan(0);
+  expect(countersOf(summary).memory?.breaches.cancelled).toBeGreaterThan(0);
   expect(checkOf(summary, 'quota.clean-cancel')).toMatchObject({ exercised: true });
   expect(checkOf(summary, 'quota.overshoot')).toMatchObject({ exercised: false });
 });

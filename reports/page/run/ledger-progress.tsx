@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
+import { countersOf } from '../../model/result-counters.ts';
 import { hasPassed } from '../../summary/check-counts.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
@@ -32,7 +33,7 @@ function moneyResult({
   // The check also examines the transfers that an aged ledger starts with.
   const transfers = ledger.transfers.at(-1) ?? 0;
   const loaded = (acknowledged?.examined ?? 0) - transfers;
-  const unknown = summary.coverage?.unknownCommits ?? 0;
+  const unknown = countersOf(summary).money?.unknownCommits ?? 0;
   const sentences = [
     `The balances summed to 0 in ${counted(ok, 'verification')}`,
     failed > 0 &&

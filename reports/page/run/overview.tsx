@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { busiest } from '../../drawing/page-data.ts';
+import { countersOf } from '../../model/result-counters.ts';
 import { tileRows } from '../../summary/result-tiles.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
 import { Chart } from '../charts/chart.tsx';
@@ -24,7 +25,7 @@ export function Overview(run: Run): JSX.Element {
   const { report } = run;
   const { summary, contract, commands } = report;
   const { tiles, remarks } = tileRows(rowsOfRun(report), summary.counters);
-  const { breaches, verificationBreaches } = summary.coverage ?? {};
+  const { breaches, verification } = countersOf(summary).memory ?? {};
   const [next] = commands;
   return (
     <>
@@ -46,7 +47,7 @@ export function Overview(run: Run): JSX.Element {
         </div>
         <div>
           {breaches !== undefined && breaches.total > 0 && (
-            <BreachEndings breaches={breaches} ofVerification={verificationBreaches?.total} />
+            <BreachEndings breaches={breaches} ofVerification={verification?.total} />
           )}
           <Remarks rows={remarks} tabOfGaps="checks" />
         </div>
@@ -57,7 +58,7 @@ export function Overview(run: Run): JSX.Element {
 
 /** In the ledger the search is one client of many, so its statements are not the main picture. */
 function isSearch({ summary, contract }: Run['report']): boolean {
-  const isLedger = summary.coverage?.verificationBreaches !== undefined;
+  const isLedger = countersOf(summary).memory?.verification !== undefined;
   return !isLedger && (contract?.matrix.length ?? 0) > 0;
 }
 

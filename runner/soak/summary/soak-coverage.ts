@@ -1,6 +1,6 @@
 import { CounterSum } from '../../../checker/counters.ts';
 import type { Coverage } from '../../../reports/model/coverage.ts';
-import type { ResultCounters } from '../../../reports/model/result-counters.ts';
+import { countersOf, type ResultCounters } from '../../../reports/model/result-counters.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { splitList } from '../../settings/settings.ts';
 import { coverageOf } from '../../store/json-fields.ts';
@@ -22,15 +22,15 @@ export interface SoakCoverage extends Pick<Coverage, 'downtime' | 'recovery'> {
 /** The coverage fields of a seed's result; none if its run recorded none. */
 export function coverageOfRun({
   counters,
-  coverage,
   checks,
 }: RunSummary): Pick<SeedResult, 'counters' | 'coverage' | 'exercised' | 'notExercised'> {
-  if (counters === undefined || coverage === undefined) return {};
+  if (counters.rows === undefined) return {};
   const names = (wanted: boolean): string =>
     checks
       .filter(({ verdict, examined = 0 }) => (verdict === 'invalid' || examined > 0) === wanted)
       .map(({ name }) => name)
       .join(',');
+  const coverage = coverageOf(counters);
   return { counters, coverage, exercised: names(true), notExercised: names(false) };
 }
 
@@ -42,13 +42,13 @@ export class CoverageTotals {
   private readonly passed = new CounterSum<ResultCounters>();
   private readonly ledger = { seeds: 0, outgrewQuota: 0 };
 
-  add({ counters, coverage, outcome, exercised = '', notExercised = '' }: SeedResult): void {
+  add({ counters, outcome, exercised = '', notExercised = '' }: SeedResult): void {
     if (counters === undefined) return;
     this.all.add(counters);
     if (outcome === 'valid') this.passed.add(counters);
     for (const name of splitList(exercised)) this.exercised.add(name);
     for (const name of splitList(notExercised)) this.notExercised.add(name);
-    const breaches = coverage?.verificationBreaches;
+    const breaches = countersOf({ counters }).memory?.verification;
     if (breaches === undefined) return;
     this.ledger.seeds++;
     if (breaches.total > 0) this.ledger.outgrewQuota++;

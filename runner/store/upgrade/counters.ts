@@ -1,13 +1,14 @@
 /** Up to 0.7.0, a result had no counters but those of its `coverage`. */
+
 import { countDowntime } from '../../../checker/recovery/merged-downtime.ts';
 import type { Coverage } from '../../../reports/model/coverage.ts';
-import type { CoverageCounters } from '../json-fields.ts';
+import type { RowCounters } from '../../../reports/model/result-counters.ts';
 
 /** The code under which unexplained errors count if only their number was stored. */
 const UNRECORDED = 'unrecorded code';
 
 /** The inverse of `coverageOf`. */
-export function countersIn(coverage: Coverage): CoverageCounters {
+export function countersIn(coverage: Coverage): RowCounters {
   const { transfers, operations, verifications, unknownCommits, breaches } = coverage;
   const { verificationBreaches: verification, downtime, recovery } = coverage;
   const { excusedErrors: excused, unexplainedErrors = 0 } = coverage;
@@ -32,7 +33,7 @@ export function countersIn(coverage: Coverage): CoverageCounters {
 }
 
 /** A seed did not say which checks had decided. If it failed, those of these rows may not have. */
-export function withRowCounts(counters: CoverageCounters, runs: number, undecided: number) {
+export function withRowCounts(counters: RowCounters, runs: number, undecided: number) {
   const isChecked = (name: string): boolean => name === 'money' || name === 'memory';
   const rows = Object.keys(counters).map(
     (name) => [name, { runs, undecided: isChecked(name) ? undecided : 0 }] as const,

@@ -1,5 +1,7 @@
 /** The migrations of the parts that the record and the report of a run have in common. */
+
 import { countOthers } from '../../../checker/rows/faults.ts';
+import type { DocumentedSummary } from '../../../reports/model/coverage.ts';
 import type { RunReport, Versions } from '../../../reports/model/run-report.ts';
 import type { RunSummary, SummaryCheck } from '../../../reports/model/run-summary.ts';
 import { withVerdictCounts } from '../../../reports/summary/result-counters.ts';
@@ -9,7 +11,8 @@ import { countersIn } from './counters.ts';
 
 export type VersionsOfFormat1 = Omit<Versions, 'trace'> & Partial<Versions>;
 
-export type SummaryOfFormat1 = Omit<RunSummary, 'counters'> & Partial<Pick<RunSummary, 'counters'>>;
+export type SummaryOfFormat1 = Omit<DocumentedSummary, 'counters'> &
+  Partial<Pick<RunSummary, 'counters'>>;
 
 type ReportedDetails = Pick<RunReport, 'checks' | 'remarks'>;
 

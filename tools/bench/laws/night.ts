@@ -1,7 +1,9 @@
 /** Runs one night of a project, and checks the output of each step against the laws. */
+
 import { dirname, join } from 'node:path';
 import type { ResultComparison } from '../../../reports/model/comparison.ts';
 import type { HarmSummary } from '../../../reports/model/failure-group.ts';
+import { countersOf } from '../../../reports/model/result-counters.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../../reports/model/shrink-report.ts';
 import { describeHarm, HARMS, type Harm, harmsData } from '../../../rules/harm.ts';
@@ -84,11 +86,11 @@ function requireNovelty({ soak: { report, input }, earlier, findings }: Night): 
 }
 
 function requireTicks({ soak: { text }, summary, findings }: Night): void {
-  const { violations = [], coverage } = summary;
+  const { violations = [] } = summary;
   const signOf = (row: string): string => new RegExp(`^${row} +(.)`, 'm').exec(text)?.[1] ?? '';
   const isDamaged = violations.some(({ harm }) => harmsData(harm));
   const ofMemory = violations.filter(({ rule, harm }) => harm && /^(quota|memory)\./.test(rule));
-  const hasBreached = ofMemory.length > 0 || Boolean(coverage?.breaches.panicked);
+  const hasBreached = ofMemory.length > 0 || Boolean(countersOf(summary).memory?.breaches.panicked);
   findings.require(6, signOf('money') !== '✓' || !isDamaged, 'money ✓ beside damaged data');
   findings.require(6, signOf('memory') !== '✓' || !hasBreached, 'memory ✓ beside a breach');
   const isOfLedger = violations.some(({ rule, harm }) => harmsData(harm) || /^ledger/.test(rule));

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { TIPOCKET_NEMESES } from '../../../../nemesis/entries.ts';
 import { topologyOf } from '../../../../nemesis/faults/targets.ts';
 import { JEPSEN_NEMESES } from '../../../../nemesis/jepsen.ts';
+import { countersOf } from '../../../../reports/model/result-counters.ts';
 import { writePlan } from '../../../../runner/settings/write-yaml.ts';
 import { LocalMachine } from '../../testing/local-machine.ts';
 import { nemesisTour } from '../../testing/nemesis-tour.ts';
@@ -35,7 +36,7 @@ test('the ledger is distributed, meets its faults and reaches its quota', async 
   expect(
     Object.values(realCluster?.samples[0]?.stores ?? {}).map(({ regions }) => regions > 0),
   ).toEqual(Array(4).fill(true));
-  expect(summary.coverage?.verificationBreaches?.total).toBeGreaterThan(0);
+  expect(countersOf(summary).memory?.verification?.total).toBeGreaterThan(0);
   expect(machine.leftovers()).toEqual([]);
 }, 600_000);
 
