@@ -40,7 +40,7 @@ afterEach(() => {
 describe('wavetank report', () => {
   it('without an argument shows the newest result, and never an older one instead', async () => {
     const stdout = `report: ${SOAK}/report.html`;
-    const overview = expect.stringMatching(/^✓ valid\n.*soak of bank on simulated TiDB: /);
+    const overview = expect.stringMatching(/^✓ valid\n\n.*soak of bank on simulated TiDB: /);
     expect(await report()).toEqual({ exitCode: 0, stdout, stderr: overview });
     rmSync(at(SOAK), { recursive: true });
     expect((await report()).stdout).toBe(`report: ${VALID}/report.html`);

@@ -54,7 +54,7 @@ async function printPage(run: string | undefined, flags: ReportFlags): Promise<s
   }
   const result = await findResult(run, flags);
   // Scripts read the page's path from standard output.
-  if (result.kind === 'soak' && result.overview) print(`${result.overview}\n`, process.stderr);
+  if (result.kind === 'soak' && result.overview) print(result.overview, process.stderr);
   if (result.kind === 'run') await completeReport(result.folder);
   const page = writePage(result, notify);
   process.stdout.write(`report: ${printable(page)}\n`);

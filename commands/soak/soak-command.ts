@@ -103,9 +103,8 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   const subject = plan.scenarios
     ? describeScenarios(plan.scenarios.map(({ name }) => name))
     : cases;
-  progress.say(
-    `${subject}, ${describeSeeds(range)}, ${place}; to watch: ${formatCommand('report', [folder.path])}`,
-  );
+  progress.say(`${subject}, ${describeSeeds(range)}, ${place}`);
+  progress.say(`to watch: ${formatCommand('report', [folder.path])}`);
   if (hasOtherGenerator(plan.swarm))
     progress.say("the remaining seeds use today's generator, not the soak's own");
   const { wavetank } = versions();

@@ -86,6 +86,6 @@ test('a check that has thrown in a seed has a row, whatever else that seed has v
   const counters = { failedChecks: { 'state.pd': 1 } };
   const failed = sampleResult('3', { outcome: 'invalid', check: 'pd.ids' });
   expect(textOf(FIRST, { ...failed, counters })).toContain(
-    'undecided    state.pd: the checker itself failed in 1 seed',
+    'no verdict   state.pd: the checker itself failed in 1 seed',
   );
 });

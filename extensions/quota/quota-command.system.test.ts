@@ -24,7 +24,7 @@ test('each target has a column, and v5.5.0-nightly is invalid for its panic', as
   expect(stderr).toContain('Use a staging server');
   expect(stdout).toMatch(/│ simulated TiDB v5\.5\.0-nightly +│ simulated TiDB v8\.5\.0 +│/);
   expect(stdout).toMatch(/│ panicked \(1105\) +│ spilled; result: same +│/);
-  expect(stdout).toContain('not examined: runtime errors in the log: add --log');
+  expect(stdout).toContain('not checked: runtime errors in the log: add --log');
   await withPage(async (page) => {
     await page.goto(pathToFileURL(join(folder, /^report: (.*)/m.exec(stdout)?.[1] ?? '')).href);
     expect(await page.locator('#verdict').textContent()).toContain('invalid');

@@ -157,15 +157,15 @@ test('of many gaps, the terminal counts the last ones and --verbose names them',
 
 test('an undecided check is named, unless a violated invariant has cut it short', () => {
   const open = check('ledger.final-total', 'unknown');
-  expect(textOf([open])).toContain('undecided    ledger.final-total');
+  expect(textOf([open])).toContain('no verdict   ledger.final-total');
   expect(textOf([check('cluster.invariants', 'invalid'), open])).toContain(
-    'undecided    1 check, because the violation ended the run',
+    'no verdict   1 check, because the violation ended the run',
   );
 });
 
 test('a run that did not complete says so in words, before its other undecided checks', () => {
   const text = textOf([check('run.complete', 'unknown'), check('ledger.final-total', 'unknown')]);
-  expect(text).toMatch(/undecided +what a complete run would have found\n +ledger\.final-total/);
+  expect(text).toMatch(/no verdict +what a complete run would have found\n +ledger\.final-total/);
   expect(text).not.toContain('run.complete');
 });
 
@@ -174,6 +174,6 @@ test.each([
   check('state.pd', 'invalid', { undecided: `${CHECKER_FAILED}: TypeError` }),
 ])('an exception of a check that is $verdict is stated, also beside an invariant', (failed) => {
   expect(textOf([check('cluster.invariants', 'invalid'), failed])).toContain(
-    'undecided    state.pd: the checker itself failed: TypeError',
+    'no verdict   state.pd: the checker itself failed: TypeError',
   );
 });

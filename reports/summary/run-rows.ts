@@ -85,7 +85,7 @@ function undecidedRows(checks: Reported['checks']): ResultRow[] {
   const open = hasEndedAtViolation(checks)
     ? [`${counted(others.length, 'check')}, because the violation ended the run`]
     : describeOpen(others);
-  return rowWith('undecided', [
+  return rowWith('no verdict', [
     ...exceptions,
     ...(others.length > 0 ? open : []),
     cutShort > 0 && `${counted(cutShort, 'check')}, because of an expected violation`,

@@ -10,21 +10,17 @@ import {
   formatFigure,
   hasChanged,
 } from '../comparison/comparison-words.ts';
+import { plainSentence } from '../failures/tell.ts';
 import type { ComparedFailure, ComparedFigure, ResultComparison } from '../model/comparison.ts';
-import {
-  fitted,
-  joined,
-  oneLine,
-  painted,
-  shortened,
-  type TextOptions,
-} from '../terminal/terminal.ts';
+import { abridged } from '../terminal/abridge.ts';
+import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
 import { fill } from '../terminal/wrap.ts';
 import { signed } from '../wording/wording.ts';
 import { rowLines } from './row-lines.ts';
 
 /** The page and `--verbose` have all. */
 const FAILURES_SHOWN = 5;
+const CAUSE_CHARS = 120;
 const UNCHANGED_SHOWN = 6;
 const NAME_COLUMNS_MIN = 20;
 const GAP = '  ';
@@ -61,7 +57,7 @@ function failureLines({ failures, kind }: ResultComparison, { verbose }: TextOpt
   const changed = failures.filter(({ change }) => change !== 'remains');
   const shown = verbose ? failures : changed.slice(0, FAILURES_SHOWN);
   const lineOf = (failure: ComparedFailure): string =>
-    `${failure.reason ? `cannot tell (${failure.reason})` : failure.change}: ${describeFailureHarms(failure, kind)}: ${shortened(failure.cause)}`;
+    `${failure.reason ? `cannot tell (${failure.reason})` : failure.change}: ${describeFailureHarms(failure, kind)}: ${abridged(plainSentence(failure.cause), CAUSE_CHARS)}`;
   const hidden = failures.filter((failure) => !shown.includes(failure));
   const counts = [...groupBy(hidden, ({ change }) => change)].map(([change, { length }]) =>
     change === 'remains' ? `${counted(length, 'failure')} in both` : `${length} more ${change}`,

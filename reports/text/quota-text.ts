@@ -118,14 +118,14 @@ function findings(target: TargetSweep, options: TextOptions): string {
   const isRepeated = (note = ''): boolean => notExamined.some((text) => text.endsWith(note));
   const unexercised = checks
     .filter((check) => isNotExercised(check) && !isRepeated(whyNotExercised(check)))
-    .map((check) => `not exercised: ${check.name}: ${oneLine(whyNotExercised(check))}`);
+    .map((check) => `not checked: ${check.name}: ${oneLine(whyNotExercised(check))}`);
   const lines = [
     ...conclusionsOf(target),
     `checks: ${checkCounts(checks)}`,
     ...failed,
     ...findingsLines(target.findings),
     ...unexercised,
-    ...notExamined.map((text) => `not examined: ${oneLine(text)}`),
+    ...notExamined.map((text) => `not checked: ${oneLine(text)}`),
   ];
   const title = painted(options, 'plain', oneLine(`${version}, ${server}`));
   return joined([title, wrap(lines.map((line) => `  ${line}`).join('\n'), proseWidth(options))]);

@@ -78,7 +78,7 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
     ...(failsOnlyForKnownDefects(summary)
       ? [prose(EXPECT_KNOWN_DEFECTS)]
       : acceptLines(summary, options)),
-    ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
+    ...gapsOf(report).map((text) => prose(`not checked: ${text}`)),
     Boolean(summary.findings?.length) &&
       !running &&
       findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),

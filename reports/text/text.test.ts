@@ -40,7 +40,7 @@ describe('the report on a terminal', () => {
         },
         plain,
       );
-    expect(textOf('memory')).toContain('not examined: operators that were in no plan: Sort');
+    expect(textOf('memory')).toContain('not checked: operators that were in no plan: Sort');
     expect(textOf('ledger')).not.toContain('in no plan');
   });
 

@@ -63,7 +63,7 @@ export const KNOWN_ISSUE = {
   fixed: 'From v7.6 such a statement spills or is cancelled with error 8175, without a panic.',
   version: 'v5.5.0-nightly',
   onItsVersion: 'Run it on the version of issue 32624, where a cancellation is a panic',
-  met: 'met the panic of issue 32624 as expected',
+  met: 'had the known panic of issue 32624, which is accepted',
   withFixed: 'Compare it with a fixed version',
   comparison: formatCommand('reproduce', ['32624'], { quick: true }),
 } as const;

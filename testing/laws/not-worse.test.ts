@@ -92,7 +92,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
       const figures = [x, y].flatMap((soak) => compare(soak, soak.seeds).figures);
       const headline = describeComparison({ ...compare(x, x.seeds), figures });
       const isDecided = figures.every(({ result }) => result === UNCHANGED);
-      expect(headline.includes('cannot tell')).toBe(!isDecided);
+      expect(headline.includes('too few samples')).toBe(!isDecided);
     });
     fc.assert(property, { ...RUNS, numRuns: 100 });
   });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
+import { describeHarm } from '../../rules/harm.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
@@ -8,14 +9,19 @@ import { withRowViolations } from '../../runner/store/upgrade/soak-rows.ts';
 import { sampleSoakReport } from '../samples/sample-soak.ts';
 import { breaksContract, resultsOf, rowsOfSeed, SEEDS } from './generated-rows.ts';
 
-/** A red row names a seed and a rule, and that violation must be of its subject. */
+/** A red row names a seed and a harm, and such a violation must be of its subject. */
 function expectOwnSubjects(rows: readonly ResultRow[], results: readonly SeedResult[]): void {
   for (const { name, lines } of rows.filter(({ verdict }) => verdict === 'invalid')) {
-    const [, seed = results[0]?.seed, rule] =
-      /(?: in seed (\d+))? \((.*?)\)/.exec(lines[0] ?? '') ?? [];
+    const [line = ''] = lines;
+    const [, seed = results[0]?.seed] = / in seed (\d+)/.exec(line) ?? [];
     const result = results.find((one) => one.seed === seed) as SeedResult;
-    const named = result.violations?.find((one) => one.rule === rule && !one.isExpected);
-    expect(named && breaksContract(name, result, named), `${name}: ${lines[0]}`).toBe(true);
+    const named = result.violations?.filter(
+      ({ harm, isExpected }) => harm && !isExpected && line.startsWith(describeHarm(harm)),
+    );
+    expect(
+      named?.some((one) => breaksContract(name, result, one)),
+      `${name}: ${line}`,
+    ).toBe(true);
   }
 }
 
@@ -36,7 +42,7 @@ describe('law 3: a row turns red only for its own subject', () => {
   test("a check that several cases share names the ledger's seed in the row of money", () => {
     const seeds = [false, true].map((isLedger) => ({ isLedger, panicked: 0, violated }));
     const money = moneyIn(rowsOfSoak(sampleSoakReport(resultsOf(seeds))));
-    expect(money?.lines[0]).toContain('corrupt data in seed 2 (truth.replicas)');
+    expect(money?.lines[0]).toContain('corrupt data in seed 2;');
   });
 
   test('the summary of an earlier release tells the case by the path of the run', () => {

@@ -14,7 +14,7 @@ test('a soak that meets issue 32624 fails, unless it expects the panic and says 
   const project = temporaryFolder();
   const ledger = 'ledger --scale 1/1024 --accounts 1500 --transfers-per-second 4 --ledger-age 20m';
   const flags = `${ledger} --run-time 30s --tidb-version v5.5.0-nightly --seeds 1`;
-  const met = '✓ valid: met the panic of issue 32624 as expected';
+  const met = '✓ valid: had the known panic of issue 32624, which is accepted';
   const { exitCode, stdout } = await soak(project, `${flags} --known-panic=expect --folder night`);
   expect([exitCode, stdout.split('\n')[0]]).toEqual([0, met]);
   expect(stdout).toMatch(/^memory +\d+ quota breaches; \d+ panicked as expected/m);

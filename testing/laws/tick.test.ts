@@ -10,7 +10,7 @@ import { sampleSoakReport } from '../samples/sample-soak.ts';
 import { breaksContract, resultsOf, rowsOfSeed, SEEDS } from './generated-rows.ts';
 
 const RUNS = { seed: 132, numRuns: 300 };
-const MET = '✓ valid: met the panic of issue 32624 as expected';
+const MET = '✓ valid: had the known panic of issue 32624, which is accepted';
 
 function hasPanicked({ counters }: SeedResult): boolean {
   return (counters as { memory: MemoryCounters }).memory.breaches.panicked !== 0;

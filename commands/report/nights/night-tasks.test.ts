@@ -99,11 +99,13 @@ describe('report --night', () => {
     expect(title).toBe('Lost data in seed 7: the nightly Wavetank soak failed');
   });
 
-  test('says that a soak met the panic of issue 32624 as expected', async () => {
+  test('says that a soak had the known panic of issue 32624, which is accepted', async () => {
     const file = join(soakOn(1, VALID), 'summary.json');
     const report = JSON.parse(readFileSync(file, 'utf8'));
     writeFileSync(file, JSON.stringify({ ...report, metKnownPanic: true }));
-    expect((await night()).screen).toContain('met the panic of issue 32624 as expected');
+    expect((await night()).screen).toContain(
+      'had the known panic of issue 32624, which is accepted',
+    );
   });
 
   test('keeps the failure of a soak that was killed', async () => {

@@ -41,6 +41,7 @@ export function Trends(props: TrendsProps): JSX.Element {
     <div id="trends">
       <p class="soft">
         Scales begin at zero. A red band is an invalid night, and ▲ a figure that is clearly worse.
+        A night counts with its first 600 seeds.
       </p>
       {props.trends.map((trend, at) => trendOf(trend, titles[at] ?? '', props.soaks))}
     </div>

@@ -19,7 +19,8 @@ import { entriesOf, entryOfSeed, labelOfEntry } from '../scenarios/planned.ts';
 /** These limits keep the file of a soak without scenarios below 100 KB. */
 const SEEDS_KEPT = 600;
 const SEEDS_KEPT_WHOLE = 12;
-const DIGITS = 3;
+/** One more than a figure is shown with, so that the trend has the value of a comparison. */
+const DIGITS = 5;
 /** A comparison holds the figures of both sides in memory. */
 const SEEDS_COMPARED = 10_000;
 

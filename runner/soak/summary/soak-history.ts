@@ -2,9 +2,11 @@ import { basename, resolve } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
 import { describeNight, KnownFailures } from '../../../reports/failures/novelty.ts';
+import { plainSentence } from '../../../reports/failures/tell.ts';
 import type { FailureGroup, KnownSince } from '../../../reports/model/failure-group.ts';
 import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
-import { oneLine, shortened } from '../../../reports/terminal/terminal.ts';
+import { abridged } from '../../../reports/terminal/abridge.ts';
+import { oneLine } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { NONE } from '../../settings/options.ts';
 import { entryOf } from '../../signatures/entry.ts';
@@ -19,6 +21,7 @@ export interface EarlierFailure
   readonly lastSeen: KnownSince;
 }
 
+const CAUSE_CHARS = 140;
 /** A failure that has not recurred is listed for this long. */
 const RECENT_MS = 14 * 86_400_000;
 
@@ -123,7 +126,7 @@ export function notSeenIn(
 }
 
 export function describeNotSeen({ lastSeen, check, cause }: EarlierFailure): string {
-  return `not seen since ${describeNight(lastSeen)}: ${shortened(oneLine(`${check}: ${cause}`))}`;
+  return `not seen since ${describeNight(lastSeen)}: ${oneLine(check)}: ${abridged(plainSentence(cause), CAUSE_CHARS)}`;
 }
 
 function summarised(path: string): (readonly [SoakFolder, SoakReport])[] {

@@ -68,5 +68,5 @@ function undecidedRows({ counters, cutShort }: SoakReport): ResultRow[] {
   const afterExpected =
     cutShort !== undefined &&
     `the final checks of ${counted(cutShort, 'seed')}, after an expected violation`;
-  return rowWith('undecided', [...exceptions, afterExpected]);
+  return rowWith('no verdict', [...exceptions, afterExpected]);
 }
