@@ -73,7 +73,9 @@ export interface CaseRequest {
   readonly preset: LedgerPreset;
   /** N of the scale 1/N. */
   readonly scaleDenominator: number;
-  readonly caseOverrides: Partial<LedgerOptions & WorkloadSettings>;
+  readonly caseOverrides: Partial<
+    LedgerOptions & WorkloadSettings & { scripts: readonly string[] }
+  >;
   /** The random streams of the run's seed. */
   readonly rng?: CaseContext['rng'];
 }
@@ -120,7 +122,7 @@ export const CASES = {
   memory: {
     summary:
       'generated statements under memory pressure; each must degrade, and leave nothing behind',
-    takes: ['transfersPerSecond', 'search'],
+    takes: ['transfersPerSecond', 'search', 'scripts'],
     defaults: memoryDefaults,
     make: (request) => new MemoryCase({ ...memoryDefaults(request), ...request.caseOverrides }),
     capabilities: MEMORY_CAPABILITIES,

@@ -15,6 +15,8 @@
  * With `--jobs`, all this holds for each job, which has a server of its own (`search.ts`). The jobs
  * record into one history, and share their steering (`shared-search.ts`).
  *
+ * Before all that, the jobs divide the run's SQL scripts among them (`scripts/script-run.ts`).
+ *
  * Most executions get their quota from the session variable. The other ways to set a quota are used
  * as follows:
  *
@@ -53,10 +55,12 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { MemoryChecker } from '../../checker/memory/memory-checker.ts';
 import type { Case, CaseContext } from '../shared/case.ts';
+import { Choices } from '../shared/choices.ts';
 import { proveProgress } from '../shared/client/case-client.ts';
 import { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
 import { executeWithRetry } from '../shared/statements/setup.ts';
+import { inRunningOrder } from './scripts/script-queue.ts';
 import { MemorySearch } from './search.ts';
 import type { SearchKind } from './search-profile.ts';
 import { SEARCH_LIVENESS_US, withLongerRounds } from './search-profile.ts';
@@ -86,6 +90,10 @@ export class MemoryCase implements Case {
     const usual = ctx.searchProfile(search);
     const profile = servers.length > 1 ? withLongerRounds(usual) : usual;
     const shared = new SharedSearch(ctx, profile);
+    if (ctx.scripts)
+      shared.scripts.push(
+        ...inRunningOrder(ctx.scripts.scripts, new Choices(ctx.rng('memory-scripts'))),
+      );
     this.jobs = servers.map((server, at) => {
       const options = { process: at, processes: servers.length, node: at, spread: false };
       return new MemorySearch(new Client(ctx, options), server, profile, pauseUs, shared);

@@ -41,8 +41,15 @@ const SERIAL: Variables = {
   tidb_hash_join_concurrency: 1,
 };
 
-/** It has a partition for each worker, and spills only if it has several (`hash_join_v2.go`). */
-const NEWER_JOIN: Variables = { [JOIN_VERSION]: "'optimized'", tidb_hash_join_concurrency: 4 };
+/**
+ * The newer join has a partition for each worker, and spills only if it has several
+ * (`hash_join_v2.go`). It tracks rows in large batches, so wider ones would far exceed their quota.
+ */
+const NEWER_JOIN = {
+  variables: { [JOIN_VERSION]: "'optimized'", tidb_hash_join_concurrency: 4 },
+  value: "CONCAT(id, REPEAT('x', 500))",
+  quotaBytes: 2 ** 20,
+};
 
 /**
  * TiDB spills an operator that holds a fifth of the quota, or less (`hasEnoughDataToSpill`). These
@@ -66,15 +73,24 @@ interface SpillProbe {
   readonly operator: string;
   readonly sql: string;
   readonly settings: readonly string[];
+  readonly quotaBytes: number;
 }
 
 /** @param offered the variables that the server has, and that the user has not set */
 export function spillProbes(offered: ReadonlySet<string>): SpillProbe[] {
   return Object.entries(SPILLING).flatMap(([operator, sql]) => {
-    const probe = { name: operator, operator, sql, settings: settingsOf(SERIAL, offered) };
+    const probe = {
+      name: operator,
+      operator,
+      sql,
+      settings: settingsOf(SERIAL, offered),
+      quotaBytes: SPILL_QUOTA_BYTES,
+    };
     if (operator !== 'HashJoin' || !offered.has(JOIN_VERSION)) return probe;
-    const settings = settingsOf({ ...SERIAL, ...NEWER_JOIN }, offered);
-    return [probe, { ...probe, name: 'the optimized HashJoin', settings }];
+    const settings = settingsOf({ ...SERIAL, ...NEWER_JOIN.variables }, offered);
+    const { value, quotaBytes } = NEWER_JOIN;
+    const name = 'the optimized HashJoin';
+    return [probe, { name, operator, sql: sql.replaceAll(WIDE, value), settings, quotaBytes }];
   });
 }
 
@@ -129,9 +145,8 @@ export async function runProbes(
 
 async function probeSpill(
   runner: ScenarioRunner,
-  { operator, sql, settings }: SpillProbe,
+  { operator, sql, settings, quotaBytes }: SpillProbe,
 ): Promise<ExecutionRecord | undefined> {
-  const quotaBytes = SPILL_QUOTA_BYTES;
   const scenario: Scenario = { setup: SETUP, settings, past: [], sql, quotaBytes };
   const explained = await runner.explain({ ...scenario, mustSpill: operator });
   if (!explained.operators.includes(operator)) return undefined;

@@ -10,6 +10,7 @@ import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
+import { SCRIPT, type ScriptCounts } from '../../checker/rows/scripts.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { Choices } from '../shared/choices.ts';
 import { CaseClient } from '../shared/client/case-client.ts';
@@ -31,6 +32,8 @@ import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './gen
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { PressureSteps } from './pressure.ts';
 import { runProbes } from './probes.ts';
+import type { SqlScript } from './scripts/parse-script.ts';
+import { ScriptRun } from './scripts/script-run.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
@@ -114,6 +117,7 @@ export class MemorySearch extends CaseClient {
 
   protected async loop(deadline: Deadline): Promise<void> {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
+    if (this.shared.scripts.length > 0) await this.runScripts(isOver);
     let pauseUs = this.profile.delayUs ?? 0;
     let roundFromUs = this.ctx.nowUs();
     while (await this.pause(pauseUs, deadline)) {
@@ -137,6 +141,28 @@ export class MemorySearch extends CaseClient {
         this.endRound();
         roundFromUs = this.ctx.nowUs();
       } else if (excess !== undefined) this.round = undefined;
+    }
+  }
+
+  private async runScripts(isRunOver: () => boolean): Promise<void> {
+    const { ctx, server, choices, runner, shared } = this;
+    const { scripts = [], limitUs = Number.POSITIVE_INFINITY } = ctx.scripts ?? {};
+    const untilUs = ctx.nowUs() + limitUs;
+    const isOver = (): boolean => isRunOver() || ctx.nowUs() >= untilUs;
+    const report = (record: ExecutionRecord): void => void this.report(record, ctx.nowUs());
+    const count = (value: ScriptCounts): void =>
+      this.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs: ctx.nowUs() });
+    if (shared.scripts.length === scripts.length) count({ given: scripts.length });
+    while (shared.scripts.length > 0 && !isOver()) {
+      const site = { server, choices, tables: runner.tables, report, isOver };
+      const counts = await new ScriptRun(shared.scripts.shift() as SqlScript, site)
+        .run()
+        .catch(ignoreFailure);
+      count(counts ?? { inPart: 1 });
+      if (counts !== undefined && this.damage.excess === undefined) continue;
+      runner.tables.reset();
+      this.damage = new Damage();
+      await ctx.sleepUs(RETRY_US);
     }
   }
 

@@ -10,6 +10,8 @@ export interface PressureSession extends SupervisedSession {
    * @param stallMs how long a slow reader stops reading at the first row
    */
   digest(sql: string, protocol: Protocol, stallMs: number): Promise<ResultDigest>;
+  /** Its statements may fail on purpose, so a real server's list of errors leaves them out. */
+  expectErrors?(): void;
 }
 
 export const TMP_STORAGE_QUOTA = 'tmp-storage-quota';

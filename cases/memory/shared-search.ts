@@ -2,6 +2,7 @@ import type { CaseContext } from '../shared/case.ts';
 import { Choices } from '../shared/choices.ts';
 import { OperatorTurns } from './operator-turns.ts';
 import { Rotation } from './rotation.ts';
+import type { SqlScript } from './scripts/parse-script.ts';
 import type { SearchProfile } from './search-profile.ts';
 import { Steering } from './steering.ts';
 
@@ -15,6 +16,8 @@ export class SharedSearch {
   readonly rotation: Rotation;
   /** Absent on the simulation, whose many seeds meet every operator. */
   readonly turns: OperatorTurns | undefined;
+  /** Those that no job has begun. */
+  readonly scripts: SqlScript[] = [];
   private rounds = 0;
 
   constructor(ctx: Pick<CaseContext, 'rng' | 'isVirtual'>, { isBasic }: SearchProfile) {

@@ -1,6 +1,7 @@
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import type { Parameter } from '../../cluster/shared/datum.ts';
+import type { ScriptSet } from '../memory/scripts/script-queue.ts';
 import type { SearchKind, SearchProfile } from '../memory/search-profile.ts';
 
 /** The part of a case's context that its target decides. */
@@ -18,6 +19,8 @@ export interface TargetContext {
   /** How many of so many clients may scan their table at the same time. */
   maxScans(clients: number): number;
   searchProfile(kind: SearchKind): SearchProfile;
+  /** Those that a memory search runs first. */
+  readonly scripts?: ScriptSet | undefined;
   /** Is told each execution of a memory search with its scenario, which the history omits. */
   readonly onSearched?: (record: ExecutionRecord, violations: readonly ContractViolation[]) => void;
   /** Converts a value that a user's case binds. Absent if a driver does that. */

@@ -53,6 +53,8 @@ export interface BaseOutcome {
 export interface Scenario {
   /** Statements that create and fill its tables. */
   readonly setup: readonly string[];
+  /** Present if it is part of a user's script: it creates its databases, and may commit. */
+  readonly isScript?: true;
   /** Present if `setup` lacks rows of its tables, because they are a user's or the ledger's. */
   readonly lacksRows?: true;
   /** Statements that create those rows, if they were saved. A finding has them in its `setup`. */

@@ -3,6 +3,7 @@ import { type CheckCollector, checkRule } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { quotaEnding } from '../errors/errors.ts';
 import type { Op } from '../history.ts';
+import { SCRIPT, type ScriptCounts } from '../rows/scripts.ts';
 import { isPartlyDecided } from './contract-checker.ts';
 import { EXECUTION, type ExecutionRecord, isBreaching } from './execution.ts';
 
@@ -25,6 +26,8 @@ export class SearchLog {
   /** Skipped statements that neither a fault nor a memory limit explains. */
   private rejected = 0;
   private latestError = '';
+  /** Those under pressure; undefined without scripts. */
+  private scriptStatements: number | undefined = undefined;
   private exhaustion: string | undefined = undefined;
 
   /** @param isWholeCase whether the run does nothing else, so that even a short one must breach */
@@ -36,6 +39,9 @@ export class SearchLog {
 
   observe({ f, value, error = '' }: Op): void {
     if (f === EXHAUSTED) this.exhaustion = error;
+    if (f === SCRIPT)
+      this.scriptStatements =
+        (this.scriptStatements ?? 0) + ((value as ScriptCounts).statements ?? 0);
     if (f === EXECUTION) this.executed(value as ExecutionRecord);
     if (f !== SKIPPED) return;
     this.skipped++;
@@ -65,6 +71,8 @@ export class SearchLog {
     collector.note = `${undecided} under pressure left a clause undecided`;
     if (this.exhaustion !== undefined) {
       collector.inconclusive(`the search ended early, because ${this.exhaustion}: restart it`);
+    } else if (this.scriptStatements === 0) {
+      collector.inconclusive('no statement of the scripts ran under pressure');
     } else if (breaches === 0 && (this.isWholeCase || statements >= ENOUGH_STATEMENTS)) {
       collector.inconclusive(`no statement was seen to exceed its quota${latestError}`);
     } else if (rejected >= Math.max(ENOUGH_STATEMENTS, statements)) {

@@ -154,6 +154,15 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /executor:(?:8175|1317)/ },
   },
   {
+    signatures: ['session panic: session.appendNewJob'],
+    description:
+      'A non-transactional statement (BATCH ON … DELETE) that exceeds its quota while it is divided into batches loses its connection (v8.5.3).',
+    script: 'batch-delete.sql',
+    isNotSearched: true,
+    since: 'v7.6.0',
+    needs: { observed: /executor:8175/ },
+  },
+  {
     signatures: ['session panic: executor.PrepareExec.Next'],
     description:
       'A statement that exceeds its quota while it is prepared by the binary protocol, such as an UPDATE with a join after other writes, loses its connection (v8.5.3).',

@@ -19,12 +19,14 @@ import { MONEY } from './money.ts';
 import { PERFORMANCE } from './performance.ts';
 import { RECOVERY } from './recovery.ts';
 import type { RunCheck } from './run-check.ts';
+import { SCRIPTS } from './scripts.ts';
 import { WORKLOAD } from './workload.ts';
 
 export const RUN_CHECKS: readonly RunCheck[] = [
   MONEY,
   WORKLOAD,
   MEMORY,
+  SCRIPTS,
   FAULTS,
   ERRORS,
   RECOVERY,

@@ -27,6 +27,7 @@
  * - `audit/` checks the locks, indexes and replicas after the workload's final reads.
  * - The files directly in this folder open the servers of a target. This file exports the functions
  *   with which the core learns about a target, such as which nodes it has.
+ * - `change/` knows the change under test: the scripts of its checkout, and its lines that ran.
  * - `findings/` replays a defect that a run has found, measures how often it recurs, and shrinks
  *   it.
  * - `regressions/` implements `--base`: it repeats what a run has found on a second build, and

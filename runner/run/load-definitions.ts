@@ -17,6 +17,7 @@ import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { isCodeFile, labelOf } from '../settings/case-name.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
+import { readScripts } from '../settings/read-scripts.ts';
 import { isThere } from '../settings/read-text.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
@@ -39,7 +40,7 @@ export interface Given {
  */
 export async function loadDefinitions(requested: RunOptions, given: Given = {}): Promise<Loaded> {
   const kind = await kindOf(requested.case, given.definition);
-  const options = await withNodes(requested);
+  const options = withScripts(await withNodes(requested));
   const { nemeses = options.nemeses } = given;
   if (options.plan !== undefined || nemeses.every((each) => isBuiltIn(each))) {
     return { options, kind };
@@ -52,6 +53,14 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
   const loaded: Nemesis[] = [];
   for (const each of nemeses) loaded.push(await nemesisOf(each));
   return { options: { ...options, plan: planOf(options, loaded) }, kind };
+}
+
+/** Real servers read their scripts themselves, which are too many to be saved with a run. */
+function withScripts(options: RunOptions): RunOptions {
+  const { scripts } = options.caseOverrides;
+  if (scripts === undefined || options.sqlScripts || !targetOf(options).isSimulated) return options;
+  const sqlScripts = readScripts(scripts);
+  return sqlScripts.length > 0 ? { ...options, sqlScripts } : options;
 }
 
 /** Adds the topology of a Kubernetes cluster, which only its API server knows. */

@@ -12,6 +12,7 @@ import {
   PRESET_SCALES,
 } from '../../cases/index.ts';
 import { STALENESS_SECONDS } from '../../cases/ledger/ledger-sql.ts';
+import type { SqlScript } from '../../cases/memory/scripts/parse-script.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
@@ -55,6 +56,7 @@ export const CASE_SETTINGS = [
   'memoryMix',
   'quotaProbe',
   'search',
+  'scripts',
   'isolation',
   'readLock',
   'followerRead',
@@ -132,6 +134,8 @@ export interface RunOptions extends NamedEvidence {
   readonly topology?: Topology;
   /** The processes of an application; absent for any other case. */
   readonly application?: Deployment;
+  /** The content of `--scripts` on the simulation, so that a saved run can be repeated. */
+  readonly sqlScripts?: readonly SqlScript[];
   /** An explicit plan; absent: generated from the nemeses and the seed. */
   readonly plan?: FaultPlan;
   /** The scenario that `run` was given, from which the result's commands start. */

@@ -347,6 +347,11 @@ export const SETTINGS = {
     'ledger and memory: full, or basic to search with plain statements only',
     { value: '<full|basic>' },
   ),
+  scripts: many(
+    'memory.scripts',
+    "memory: SQL or mysqltest files, or their folders, to run under rising quotas; by default those of TiDB's checkout; none: no scripts",
+    { value: '<paths>' },
+  ),
   txnStyles: {
     ...many(
       'transactions.txn-styles',

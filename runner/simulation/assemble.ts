@@ -81,7 +81,11 @@ export function assemble(
     ...(embedding ? { embedding } : { reports }),
     source: embedding ? unjudgedSource(cluster.source, cluster) : observedSource(cluster, reports),
     version: profile,
-    context: { ...target.context, simulatedSql: PROFILES[profile].sql },
+    context: {
+      ...target.context,
+      simulatedSql: PROFILES[profile].sql,
+      scripts: options.sqlScripts && { scripts: options.sqlScripts },
+    },
     case: workload,
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),

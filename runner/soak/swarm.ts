@@ -46,6 +46,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   knownPanic: 'only the user may accept a panic',
   onPanic: 'it only shortens a run that has already failed',
   search: 'the full search includes the basic one',
+  scripts: 'they are files on this machine',
   out: 'it is a folder on this machine',
   isolation: 'below repeatable read a healthy TiDB fails the checks of these cases',
 };

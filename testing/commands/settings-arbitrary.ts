@@ -67,6 +67,7 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   memoryMix: ['sort=1', 'sort=1,join=1,aggregate=1,distinct=1'],
   quotaProbe: SWITCH,
   search: 'words',
+  scripts: ['none'],
   isolation: 'words',
   readLock: 'words',
   followerRead: SWITCH,

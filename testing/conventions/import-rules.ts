@@ -166,6 +166,7 @@ const SERVER_LAYERS: readonly string[] = [
   'observe/',
   'audit/',
   '(?:real-target|open-world|nemesis-support)\\.ts$',
+  'change/',
   'findings/',
   'regressions/',
   'run/',

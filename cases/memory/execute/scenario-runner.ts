@@ -202,7 +202,10 @@ export class ScenarioRunner {
   }
 
   /** Decides how an execution ended, and keeps what it has left from counting against the next. */
-  conclude({ past }: Scenario, record: ExecutionRecord): ExecutionRecord {
+  conclude({ past, isScript, sql }: Scenario, record: ExecutionRecord): ExecutionRecord {
+    // The write of a script commits, and its hang would keep its database from being dropped.
+    if (isScript && !/^\W*SELECT\b/i.test(sql)) this.tables.forget();
+    if (isScript && record.ending === 'hung') this.tables.reset();
     if (record.crash !== undefined) this.tables.reset();
     if (record.ending === 'hung') {
       if (past.length > 0) this.tables.abandon();

@@ -5,6 +5,8 @@ import { AMPLE_QUOTA_BYTES, quotaSql } from './ample-quota.ts';
 const CREATED_TABLE = /^\s*CREATE\s+TABLE\s+(?:IF\s+NOT\s+EXISTS\s+)?`?([\p{L}\d_$]+)/iu;
 const STRING_OR_WORD = /'(?:\\.|[^'\\])*'|[\p{L}\d_$]+/gu;
 
+const SYSTEM_DATABASE = /^(?:mysql|sys|test|(?:information|performance|metrics|workload)_schema)$/i;
+
 export function createdTable(sql: string): string | undefined {
   return CREATED_TABLE.exec(sql)?.[1];
 }
@@ -23,7 +25,8 @@ export class ScenarioTables {
   async prepare({
     setup,
     server: settings = {},
-  }: Pick<Scenario, 'setup' | 'server'>): Promise<void> {
+    isScript,
+  }: Pick<Scenario, 'setup' | 'server' | 'isScript'>): Promise<void> {
     if (this.settings !== JSON.stringify(settings)) {
       if (await this.server.configure?.(settings)) this.abandon();
       this.settings = JSON.stringify(settings);
@@ -31,11 +34,24 @@ export class ScenarioTables {
     if (this.setup === setup.join()) return;
     await this.drop();
     await this.withSession(async (session) => {
+      if (isScript) return this.runScript(session, setup);
       this.register(session, setup);
       const named = setup.map((sql) => this.named(sql));
       for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...named]) await session.execute(sql);
     });
     this.setup = setup.join();
+  }
+
+  /** Its tables keep their names, because views and prepared statements refer to them. */
+  private async runScript(session: PressureSession, setup: readonly string[]): Promise<void> {
+    this.names = new Set();
+    this.suffix = '';
+    const [[own] = []] = (await session.execute('SELECT DATABASE()')).rows;
+    for (const [name] of (await session.execute('SHOW DATABASES')).rows)
+      if (name !== own && !SYSTEM_DATABASE.test(String(name)))
+        await session.execute(`DROP DATABASE \`${String(name).replaceAll('`', '``')}\``);
+    // Unlike `execute`, this leaves a definition exactly as it is.
+    for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...setup]) await session.digest(sql, 'text', 0);
   }
 
   /** Names the tables that a session is about to create, and drops them later. */

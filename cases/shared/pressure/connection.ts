@@ -31,6 +31,8 @@ export interface StatementFigures
 export interface MeasuredStatement
   extends Pick<Scenario, 'sql' | 'protocol' | 'event' | 'eventAt' | 'server'> {
   readonly measuresHeap?: boolean;
+  /** Leaves out the figures of a real server, which take longer than a small statement. */
+  readonly isUnmeasured?: true;
 }
 
 /** A connection to a TiDB node, simulated or real, as it can be seen and reached from outside. */

@@ -281,6 +281,7 @@ export class FindingRepeater {
     const { scenario, rule, kind, stack } = finding;
     const changesServer =
       Object.keys(scenario.server ?? {}).length > 0 ||
+      scenario.isScript ||
       scenario.event === 'server limit' ||
       hasGlobalQuota(scenario);
     if (changesServer && !this.isOwn)

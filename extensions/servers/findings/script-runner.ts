@@ -141,7 +141,10 @@ export class ScriptRunner {
       repro: baseline,
       limitUs: limitUnderPressureUs(tookUs),
       needBytes,
-      isWhole: isWhole && !scenario.setup.some((sql) => CREATES_OTHER_OBJECT.test(sql)),
+      isWhole:
+        isWhole &&
+        !scenario.isScript &&
+        !scenario.setup.some((sql) => CREATES_OTHER_OBJECT.test(sql)),
     });
     const comparison = await this.compare(baseline, responses);
     return { ...record, scenario, plan, operators, needBytes, ...comparison };

@@ -101,6 +101,7 @@ function fewerSettings(scenario: Scenario): Scenario[] {
 }
 
 function isOptionalSetting({ sql }: Scenario, setting: string): boolean {
+  if (/^USE\b/i.test(setting)) return false;
   return setting !== WHOLE_LISTS || !sql.includes('GROUP_CONCAT');
 }
 
@@ -149,5 +150,6 @@ function fewerRows(scenario: Scenario): Scenario[] {
   const fewer = [/^(?:ALTER|ANALYZE|SPLIT)\b/i, /^(?:INSERT|REPLACE|UPDATE|DELETE)\b/i].flatMap(
     (kind) => sublists(setup, (sql) => kind.test(sql)),
   );
-  return [...fewer, ...halved].map((smaller) => ({ ...scenario, setup: smaller }));
+  const unset = scenario.isScript ? sublists(setup, (sql) => /^SET\b/i.test(sql)) : [];
+  return [...unset, ...fewer, ...halved].map((smaller) => ({ ...scenario, setup: smaller }));
 }

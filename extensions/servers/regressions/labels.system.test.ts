@@ -1,6 +1,6 @@
 /** `--base` from the command line, with mock servers that have a seeded defect or lack it. */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -49,6 +49,27 @@ test(
     machine.install('tidb-server', 'exit 1');
     expect(await bisect('regression')).toBe(125);
     expect(machine.leftovers()).toEqual([]);
+  },
+  LONG_MS,
+);
+
+test(
+  'a finding of a script is labelled, and has only the statements that it needs',
+  async () => {
+    const { machine } = machineWith(DEFECT, '');
+    const script = `create table other (a int); create table t (a int primary key);
+insert into t values (1), (2);`;
+    writeFileSync(join(machine.folder, 'own.test'), script);
+    const flags = ['--scripts=own.test', '--base=bin/base'];
+    const { contract } = await machine.run(...SEARCH, ...flags).report();
+    expect(contract?.findings.find(({ name }) => name === FINDING)).toMatchObject({
+      label: { name: 'regression' },
+      sql: 'insert into t values (1), (2)',
+      scenario: {
+        isScript: true,
+        setup: expect.not.arrayContaining(['create table other (a int)']),
+      },
+    });
   },
   LONG_MS,
 );

@@ -20,7 +20,8 @@ export function onBase<Options extends ServerOptions>(options: Options): Options
 
 /** Throws a `UsageError` if the base is missing, or is the build itself. */
 export function buildsOf(options: ServerOptions): ComparedBuilds {
-  const [build, base] = [binariesOf(options), binariesOf(onBase(options))];
+  const { startsBase: _, ...ofBuild } = options;
+  const [build, base] = [binariesOf(ofBuild), binariesOf(onBase(options))];
   const pairs = [
     [build.tidb, base.tidb],
     [build.storage?.tikv, base.storage?.tikv],

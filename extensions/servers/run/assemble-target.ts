@@ -12,6 +12,7 @@ import type { RunOptions } from '../../../runner/settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../../../runner/settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../../../runner/settings/settings.ts';
 import { absentDefects, defectsToAvoid } from '../../../runner/settings/target.ts';
+import { scriptsOfRun } from '../change/scripts-of-run.ts';
 import {
   assertHasQuota,
   RESERVED_CONNECTIONS,
@@ -25,6 +26,7 @@ import { sessionsOfCase } from '../observe/case-sessions.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 import { openWorld, type WorldRequest } from '../open-world.ts';
 import { type RealTarget, realTarget, withNodesOf } from '../real-target.ts';
+import { buildsOf } from '../regressions/index.ts';
 import { withFittedLoad } from '../start/settled-options.ts';
 import { jobsFor, ONE_JOB, type SearchJobs } from './jobs.ts';
 import { RealPhases } from './real-phases.ts';
@@ -56,6 +58,9 @@ export async function assembleTarget(
   const schemaChanges = changesSchema(requested)
     ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
     : undefined;
+  const scripts = scriptsOfRun(requested, target.isDisposable, () =>
+    requested.base === undefined ? undefined : buildsOf(requested).base.commit,
+  );
   const { plan, losses } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
   // The jobs of a soak are its seeds. A repetition has those of the run that it repeats.
@@ -98,7 +103,7 @@ export async function assembleTarget(
     target: phases,
     source: sessionsOfCase(world, options.memory.memQuotaBytes, phases.journal),
     reports: world.reports,
-    context: contextOf(target, world.version, options, phases),
+    context: { ...contextOf(target, world.version, options, phases), scripts },
     rate,
     ...panicPolicyOf(options),
     ...accessFor(workload, world, target, options, jobs),

@@ -63,7 +63,9 @@ export async function openObserved(
     });
   const [id, quotaBytes] = rows[0] ?? [];
   const steps = new SessionSteps(Number(quotaBytes) || 0, journal);
-  const parts = { id: String(id), steps, isOurs: 'db = DATABASE()' };
+  // A script chooses its own database.
+  const isOurs = observer.node.isOwn ? 'TRUE' : 'db = DATABASE()';
+  const parts = { id: String(id), steps, isOurs };
   observed = new RealConnection(observer, { ...parts, session: stateOf(session, connection) });
   const digest: PressureSession['digest'] = async (sql, ...reading) => {
     const sent = connection.digest(sql, ...reading);
@@ -71,7 +73,10 @@ export async function openObserved(
     await session.record(sql, undefined, () => response.then(() => NO_ROWS));
     return response;
   };
-  const opened = Object.assign(session, { observed, digest });
+  const expectErrors = (): void => {
+    session.listeners.splice(session.listeners.indexOf(node.reports), 1);
+  };
+  const opened = Object.assign(session, { observed, digest, expectErrors });
   session.listeners.push(new ContractListener(opened, observer, steps, journal !== undefined));
   const ends = observer.foreignLogs.map(({ own }) => own.add(parts.id));
   session.listeners.push({

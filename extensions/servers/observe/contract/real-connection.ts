@@ -98,13 +98,13 @@ export class RealConnection implements ObservedConnection {
   }
 
   async measure(
-    { sql, protocol = 'text', measuresHeap }: MeasuredStatement,
+    { sql, protocol = 'text', measuresHeap, isUnmeasured }: MeasuredStatement,
     applyLimits: () => Promise<void>,
   ): Promise<() => Promise<StatementFigures>> {
     const { observer } = this;
     const { steps } = this.parts;
     const hasWriteBuffer = steps.hasWriteBuffer(sql);
-    const reader = await this.openUsageReader();
+    const reader = isUnmeasured ? undefined : await this.openUsageReader();
     const ofServer =
       (reader && (await readEnforcement(reader).catch(ignoreFailure))) ?? DEFAULT_ENFORCEMENT;
     const enforcement = enforcementOf({
@@ -140,7 +140,7 @@ export class RealConnection implements ObservedConnection {
       return {
         quotaBytes,
         enforcement,
-        ...(this.isAudited && { accounting }),
+        ...(this.isAudited && !isUnmeasured && { accounting }),
         ...usage,
         ...(hasWriteBuffer && { hasWriteBuffer }),
         ...(liveMemory && { liveMemory }),
