@@ -163,7 +163,9 @@ export class FindingRepeater {
       const { baseline, record } = await this.runner.baselineOf(repro, limitUs);
       if (this.control.stopping()) return 'interrupted';
       if (record.ending === 'timed out') return `${TOO_SLOW}: ${record.error}`;
-      return record.error !== undefined && judge(record).length === 0
+      // A script tests errors too, and a statement may break the contract before it gets to its own.
+      const mayFail = repro.scenario.isScript && repro.kind !== 'wrong error';
+      return record.error !== undefined && judge(record).length === 0 && !mayFail
         ? `it fails without pressure: ${record.error}`
         : baseline;
     } catch (error) {

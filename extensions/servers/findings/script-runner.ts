@@ -147,7 +147,9 @@ export class ScriptRunner {
         !scenario.setup.some((sql) => CREATES_OTHER_OBJECT.test(sql)),
     });
     const comparison = await this.compare(baseline, responses);
-    return { ...record, scenario, plan, operators, needBytes, ...comparison };
+    const isOwnError = scenario.isScript && !baseline.result && record.ending === 'failed';
+    const own = isOwnError && ({ result: 'reference' } as const);
+    return { ...record, scenario, plan, operators, needBytes, ...comparison, ...own };
   }
 
   /** Examples of the wrong rows of a query; undefined if a few more executions have none. */

@@ -150,6 +150,8 @@ function fewerRows(scenario: Scenario): Scenario[] {
   const fewer = [/^(?:ALTER|ANALYZE|SPLIT)\b/i, /^(?:INSERT|REPLACE|UPDATE|DELETE)\b/i].flatMap(
     (kind) => sublists(setup, (sql) => kind.test(sql)),
   );
-  const unset = scenario.isScript ? sublists(setup, (sql) => /^SET\b/i.test(sql)) : [];
-  return [...unset, ...fewer, ...halved].map((smaller) => ({ ...scenario, setup: smaller }));
+  const ofScript = (scenario.isScript ? [/^SET\b/i, /^(?!USE|CREATE DATABASE)/i] : []).flatMap(
+    (kind) => sublists(setup, (sql) => kind.test(sql)).reverse(),
+  );
+  return [...fewer, ...ofScript, ...halved].map((smaller) => ({ ...scenario, setup: smaller }));
 }

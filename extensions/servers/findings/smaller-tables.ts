@@ -34,7 +34,9 @@ export function withoutUnusedColumns(scenario: Scenario): Scenario {
   return { ...scenario, setup };
 }
 
+/** A script has only related tables, such as a child whose foreign key keeps a row from a DELETE. */
 export function withoutUnusedTables(scenario: Scenario): Scenario {
+  if (scenario.isScript) return scenario;
   return { ...scenario, setup: ofUsedTables(scenario.setup, statementsOf(scenario)) };
 }
 

@@ -56,7 +56,8 @@ test(
 test(
   'a finding of a script is labelled, and has only the statements that it needs',
   async () => {
-    const { machine } = machineWith(DEFECT, '');
+    // The search sets no quota as small as that.
+    const { machine } = machineWith('export MOCK_DROPS_AT=1', '');
     const script = `create table other (a int); create table t (a int primary key);
 insert into t values (1), (2);`;
     writeFileSync(join(machine.folder, 'own.test'), script);

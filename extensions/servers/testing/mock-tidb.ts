@@ -39,13 +39,14 @@ const failpoints = new Map<string, string>();
 /** @param socket only after a secure bootstrap */
 export async function serveSql(port: number, logFile: string, socket?: string): Promise<void> {
   const [inner = 0] = await freePorts(1);
-  const { MOCK_DEFECTS, MOCK_FREEZES } = process.env;
+  const { MOCK_DEFECTS, MOCK_FREEZES, MOCK_DROPS_AT } = process.env;
   const flags = [`--port=${inner}`, '--seed=1', ...(MOCK_DEFECTS ? [`--bug=${MOCK_DEFECTS}`] : [])];
   spawn(process.execPath, [PROGRAM, 'serve', '--auth=mysql_native_password', ...flags], {
     stdio: 'ignore',
   });
   const relay = (client: Socket, needsPassword: boolean): void => {
     const server = connect({ port: inner, host: '127.0.0.1', noDelay: true });
+    let isDoomed = false;
     let greeting: Buffer | undefined;
     server.once('data', (packet: Buffer) => {
       if (needsPassword) greeting = packet;
@@ -56,6 +57,8 @@ export async function serveSql(port: number, logFile: string, socket?: string): 
       if (failpoints.has('/tikvclient/beforeCommit') && packet.includes('COMMIT'))
         appendFileSync(logFile, `${recordedFiring(/delay before commit/)}\n`);
       if (MOCK_FREEZES && packet.includes('EXPLAIN')) return;
+      if (isDoomed) client.destroy();
+      isDoomed = packet.toString().endsWith(`quota_query = ${MOCK_DROPS_AT}`);
       notePassword(packet);
       const passed = greeting ? admitted(greeting, packet) : rewritten(packet);
       greeting = undefined;
