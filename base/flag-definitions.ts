@@ -140,6 +140,8 @@ export type FlagDefinition =
   | ['scale', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'reproduce'
       | 'preflight' | 'serve']
   | ['scenario', 'text', 'run' | 'soak' | 'soak merge' | 'plan']
+  | ['scripts', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
+      | 'serve']
   | ['search', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']
   | ['seed', 'text', 'run' | 'plan' | 'reproduce' | 'preflight' | 'serve']
