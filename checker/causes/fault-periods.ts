@@ -1,5 +1,5 @@
 import type { Disruption } from '../../cluster/shared/failed-request.ts';
-import type { AppliedFault } from '../../nemesis/faults/fault.ts';
+import type { AppliedFault, PlannedFault } from '../../nemesis/faults/fault.ts';
 import type { Target, TargetKind } from '../../nemesis/faults/targets.ts';
 import type { Symptom } from '../errors/symptoms.ts';
 import {
@@ -7,10 +7,14 @@ import {
   explainedBy,
   FAULTS_WITH_EFFECT,
   type FaultPlace,
+  KILLS,
   LONGEST_RECOVERY_US,
   stopsServer,
 } from './fault-table.ts';
-import { leavesQuorum } from './quorum.ts';
+
+interface ActiveFault extends Pick<PlannedFault, 'fault' | 'parameters'> {
+  readonly targets: readonly { readonly kind: TargetKind; readonly name?: string }[];
+}
 
 /** A symptom, and the fault that explains it. */
 export interface Excuse {
@@ -202,4 +206,29 @@ function targetsOf(applied: AppliedFault, nodes: readonly Target[]): FaultPeriod
   return hit
     .split(',')
     .map((name) => nodes.find((node) => node.name === name) ?? { kind: 'server' });
+}
+
+/** Whether the faults only take out a minority of each region's replicas, and of PD's members. */
+function leavesQuorum(
+  faults: readonly ActiveFault[],
+  cluster: { nodes(): readonly Target[]; readonly replicas?: number | undefined },
+): boolean {
+  const { replicas } = cluster;
+  if (replicas === undefined || faults.length === 0 || !faults.every(isolates)) return false;
+  const targets = faults.flatMap((fault) => fault.targets);
+  const down = (wanted: TargetKind): number =>
+    new Set(targets.filter(({ kind }) => kind === wanted).map(({ name }) => name)).size;
+  const members = cluster.nodes().filter(({ kind }) => kind === 'pd').length;
+  const isMinority = (count: number, of: number): boolean => count === 0 || 2 * count < of;
+  return (
+    down('tidb') + down('server') === 0 &&
+    isMinority(down('tikv'), replicas) &&
+    isMinority(down('pd'), members)
+  );
+}
+
+/** A node that is only slow, or that some still reach, can stay the leader and block the others. */
+function isolates({ fault, parameters: { direction = 'both', from } }: ActiveFault): boolean {
+  if (fault === 'partition') return direction === 'both' && from === undefined;
+  return [...KILLS, 'pause', 'clog'].includes(fault);
 }

@@ -2,13 +2,17 @@
 import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
-import { countDuringFaults } from './during-faults.ts';
 import {
   endingOfRecord,
   isBreach,
   type PressureRecord,
   type RecordOutcome,
 } from './pressure-record.ts';
+
+interface Period {
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
 
 /** Statements that reached their quota. On real servers: those that a client could observe. */
 export type BreachCounts = {
@@ -111,4 +115,19 @@ function degradations({
 
 function some(n: number, outcome: string): string[] {
   return n > 0 ? [`${count(n)} ${outcome}`] : [];
+}
+
+/** The periods during which a fault was active. One pass over both, since a long run has many. */
+function countDuringFaults(periods: readonly Period[], faults: readonly FaultRecord[]): number {
+  const byStart = faults.toSorted((a, b) => b.atUs - a.atUs);
+  let latestEndUs = Number.NEGATIVE_INFINITY;
+  let count = 0;
+  for (const { fromUs, untilUs } of periods.toSorted((a, b) => a.untilUs - b.untilUs)) {
+    for (let next = byStart.at(-1); next && next.atUs <= untilUs; next = byStart.at(-1)) {
+      latestEndUs = Math.max(latestEndUs, next.untilUs);
+      byStart.pop();
+    }
+    if (fromUs <= latestEndUs) count++;
+  }
+  return count;
 }

@@ -11,7 +11,6 @@ import { say } from '../../rules/message.ts';
 import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
 import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { isPanicError, NO_SPACE } from '../errors/errors.ts';
-import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
 import { type Episode, type Episodes, nameOf, reachedLimit } from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
@@ -148,4 +147,20 @@ function isKnownPanic(panic: PanicEvent, statement: Episode | undefined, version
   const isCancelled = statement === undefined || statement.cancel !== undefined || statement.picked;
   const isQuotaError = errorCode === OLD.code && errorText === `${OLD.text}[conn_id=${connection}]`;
   return !cancelsWithoutPanic(version) && isCancelled && isQuotaError;
+}
+
+/**
+ * Reports the memory audit (`cluster/checks/memory/`): operators hold what their trackers count.
+ * All other quota checks rely on those trackers.
+ */
+function checkAudit(collector: CheckCollector, { audit }: Episodes): number {
+  if (audit === undefined) return 0;
+  const { exemptions } = audit;
+  if (exemptions.size > 0)
+    collector.note = `not tracked, as in TiDB: ${[...exemptions].join(', ')}`;
+  return collector.adopt(audit.collector);
+}
+
+function checkOvershoot(collector: CheckCollector, { audit }: Episodes): number {
+  return audit === undefined ? 0 : collector.adopt(audit.collector);
 }

@@ -17,9 +17,8 @@
  * - `load-sample.ts` measures what the clients have done in an interval, and decides whether that
  *   is a collapse.
  * - `periods.ts` divides the run into rests and outages of a minority of the nodes, and checks each
- *   of these periods.
- * - `stretches.ts` finds when a collapse begins and ends, and `suspects.ts` names the fault that
- *   preceded it.
+ *   of these periods. It names the fault that preceded a collapse.
+ * - `stretches.ts` finds when a collapse begins and ends.
  * - `other-causes.ts` recognizes slowdowns that are not defects, such as those from a growing table
  *   or from other load on the machine.
  * - `waits.ts` and `downtime.ts` measure how long each fault kept clients waiting. That downtime is

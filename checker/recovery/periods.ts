@@ -1,8 +1,10 @@
+import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import { span } from '../../base/virtual-time.ts';
+import { clock, span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { Collector } from '../../rules/collector.ts';
 import { say } from '../../rules/message.ts';
+import { stopsServer } from '../causes/fault-table.ts';
 import { symptom } from '../evidence-parts.ts';
 import {
   collapsedLatencyUs,
@@ -26,7 +28,6 @@ import {
 } from './other-causes.ts';
 import { STABLE_US, type Stretch, Stretches } from './stretches.ts';
 import type { RecoveryPeriod } from './summary.ts';
-import { faultBefore } from './suspects.ts';
 
 /** PingCAP's chaos tests allow two to five minutes. The first applies if no recovery follows. */
 export const LASTING_US = 120 * SECOND_US;
@@ -329,4 +330,24 @@ export class RecoveryPeriods {
       return 'the baseline was too short to have such rare slow operations';
     return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
   }
+}
+
+/**
+ * Names the fault after which a collapse began: the first since the clients were last served well,
+ * or else the last before that.
+ */
+function faultBefore(
+  faults: readonly FaultRecord[],
+  servedUntilUs: number,
+  collapseUs: number,
+): string {
+  const earlier = faults
+    .filter(({ tookEffect, atUs }) => tookEffect && atUs <= collapseUs)
+    .sort((a, b) => a.atUs - b.atUs);
+  const recent = earlier.filter(({ untilUs }) => untilUs >= servedUntilUs);
+  const ofServers = recent.filter(({ fault }) => stopsServer(fault));
+  const [first = earlier.at(-1), ...later] = ofServers.length > 0 ? ofServers : recent;
+  if (first === undefined) return 'faults that showed no effect';
+  const more = later.length > 0 ? ` and ${counted(later.length, 'later fault')}` : '';
+  return `${first.fault} ${first.hit} at ${clock(first.atUs)}${more}`;
 }

@@ -7,9 +7,32 @@
 import type { Command, Help, Option } from 'commander';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import type { LoadedOptions } from '../extension-commands.ts';
-import { FLAG_GROUPS, groupOf } from './flag-groups.ts';
 import { HELP_PAGES, type HelpPage } from './help-pages.ts';
 import { overview } from './overview.ts';
+
+/** The groups of `--help-all` in their order, with the flags that no section of settings places. */
+const GROUPS = {
+  Options: [],
+  Run: ['run-time', 'for', 'stop-at', 'seed', 'preset', 'scale'],
+  Faults: ['nemesis', 'nemesis-mode', 'exclude-nemesis', 'plan', 'bug'],
+  Workload: [],
+  Cluster: [],
+  'Memory control': ['memory-mix', 'quota-probe'],
+  'Real servers': ['target', 'base', 'password-file'],
+  'Files and output': ['config', 'no-config', 'out', 'folder', 'json', 'quiet', 'verbose'],
+} as const satisfies Record<string, readonly string[]>;
+
+type Group = keyof typeof GROUPS;
+
+const FLAG_GROUPS = Object.keys(GROUPS) as Group[];
+
+/** By the section of the configuration file. */
+const SECTIONS: Readonly<Record<string, Group>> = {
+  cluster: 'Cluster',
+  memory: 'Memory control',
+  ledger: 'Workload',
+  transactions: 'Workload',
+};
 
 export const HELP_ALL = '--help-all';
 
@@ -86,4 +109,11 @@ function flagBlocks(
     );
     return members.length === 0 ? [] : [`${group}:`, ...members.map(line)].join('\n');
   });
+}
+
+/** The group of a flag, given without its dashes. A command's own flags are its `Options`. */
+function groupOf(flag: string): Group {
+  const listed = FLAG_GROUPS.find((group) => GROUPS[group].some((name) => name === flag));
+  const [section = ''] = SETTING_LIST.find(([, setting]) => setting.flag === flag)?.[1].key ?? [];
+  return listed ?? SECTIONS[section] ?? 'Options';
 }

@@ -46,7 +46,7 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  *
  * 1. The run is truncated just after the violation of its headline, so that later trials are short.
  *    If that comes after more than ten virtual minutes, the last round of faults is tried alone
- *    first (`around-violation.ts`), and for a quota check a lower quota (`lower-quota.ts`).
+ *    first (`around-violation.ts`), and for a quota check a lower quota.
  *    Then `fewer-faults.ts` removes the faults that have not acted, and large groups of others.
  * 2. `reductions.ts` proposes smaller runs, simplest first: fewer faults, clients and rows, less
  *    time, fewer nodes, fewer operations. One that fails is the new best, and the search restarts.

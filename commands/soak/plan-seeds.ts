@@ -6,10 +6,16 @@ import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { located } from '../../runner/request/locate.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
+import { withTopology } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { DEFAULT_CASE } from '../../runner/settings/defaults.ts';
-import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
+import {
+  NONE,
+  type RunOptions,
+  resolveOptions,
+  topologyFor,
+} from '../../runner/settings/options.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
@@ -27,7 +33,6 @@ import {
   RUN_TIME_RANGE,
   SHORT_RUNS,
 } from '../../runner/soak/swarm-run-time.ts';
-import { withGivenFaults } from './given-faults.ts';
 import { restrictSwarm, type SoakStart } from './restrict-swarm.ts';
 import { SOAK_DEFAULTS } from './soak-options.ts';
 
@@ -118,4 +123,36 @@ function eligibleNemeses(excluded: readonly string[], { flags }: Planning): stri
   }
   for (const name of excluded) oneNamed('nemesis', name, NEMESIS_NAMES);
   return NEMESIS_NAMES.filter((name) => !excluded.includes(name));
+}
+
+/**
+ * Applies a plan. A plan names nodes and times, so the size of the cluster is not generated, and
+ * the plan must fit both the shortest run and the longest.
+ *
+ * @param hasRunTime whether the user has given one; otherwise every run gets the longest
+ */
+async function withGivenFaults(
+  swarm: Swarm,
+  written: WrittenPlan,
+  start: SoakStart,
+  hasRunTime: boolean,
+): Promise<Swarm> {
+  const { plan: file, nemesis, excludeNemesis } = start.flags;
+  if (file !== undefined && (nemesis ?? excludeNemesis) !== undefined)
+    throw new UsageError(
+      '--plan cannot be combined with --nemesis or --exclude-nemesis: remove one',
+    );
+  const { checkPlan } = await import('../../runner/settings/plan-file.ts');
+  const options = await withTopology(start.options);
+  const read = (lengthUs: number) =>
+    checkPlan(written, topologyFor(options), lengthUs, options.seed);
+  const { toUs } = swarm.runTime;
+  const fromUs = hasRunTime ? swarm.runTime.fromUs : toUs;
+  read(fromUs);
+  const { plan, steps } = read(toUs);
+  const { tidb, tikv, pd } = options;
+  const counts = targetOf(options).topology === 'flags' && { tidb, tikv, pd };
+  const pins = { ...swarm.pins, ...counts, nemeses: [NONE] };
+  const planned = { ...swarm, pins, runTime: { fromUs, toUs }, faults: steps };
+  return restrictSwarm(planned, { ...start, options: { ...options, plan } });
 }

@@ -21,7 +21,6 @@ import { Connection, timeLimitsOf, withAdvice } from './connection.ts';
 import { DigestSink } from './digest-sink.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { SweepTarget } from './inspect-server.ts';
-import { PlanSink } from './plan-sink.ts';
 import type { QueryFile } from './query-file.ts';
 import { runAll } from './setup.ts';
 import { definitionsFor } from './sweep-scenario.ts';
@@ -235,5 +234,23 @@ export class QueryRunner {
     const sql = "SELECT TIMESTAMPDIFF(MICROSECOND, '2000-01-01', UTC_TIMESTAMP(6))";
     const result = await session.execute(sql).catch(ignoreFailure);
     return Number(result?.rows[0]?.[0] ?? Number.NaN) / 1000;
+  }
+}
+
+/** Collects the output of EXPLAIN ANALYZE. */
+class PlanSink implements RowSink {
+  private names: readonly string[] = [];
+  private readonly lines: string[][] = [];
+
+  get plan(): AnalyzedPlan {
+    return { columns: this.names, rows: this.lines };
+  }
+
+  columns(fields: readonly { readonly name: string }[]): void {
+    this.names = fields.map(({ name }) => name);
+  }
+
+  row(values: readonly (Buffer | null)[]): void {
+    this.lines.push(values.map(String));
   }
 }

@@ -8,6 +8,7 @@
  * code runs against a simulated cluster that is served over TCP.
  */
 import { UsageError } from '../../base/usage-error.ts';
+import { confirm, RISKS_OF_BREACHES } from '../../commands/shared/confirm.ts';
 import { Interrupt } from '../../commands/shared/interrupt.ts';
 import { LongWork } from '../../commands/shared/long-work.ts';
 import { printResult, sayFor } from '../../commands/shared/output.ts';
@@ -15,6 +16,7 @@ import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { printable } from '../../reports/terminal/printable.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { labelOf, summaryOf } from '../../reports/wording/quota-table.ts';
+import { bytes } from '../../reports/wording/wording.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
@@ -28,7 +30,6 @@ import { shrinkNewFindings } from '../servers/findings/shrink-new-findings.ts';
 import { realTarget } from '../servers/real-target.ts';
 import type { Servers } from '../servers/start/servers.ts';
 import { composeSweep } from './compose-sweep.ts';
-import { confirmSweep } from './confirm.ts';
 import { inspectTarget, type SweepTarget } from './inspect-server.ts';
 import { listedTargets } from './listed-targets.ts';
 import type { QueryFile } from './query-file.ts';
@@ -38,6 +39,10 @@ import { readQueryFile } from './read-query-file.ts';
 import { withSetup } from './setup.ts';
 import { Sweep, type SweepRequest } from './sweep.ts';
 import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
+
+const RISKS =
+  'Use a staging server. The query will run many times and exceed its memory quota on purpose. ' +
+  `${RISKS_OF_BREACHES} DDL on its tables waits until the sweep is over.`;
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
 export async function quotaCommand(name: string, given: QuotaFlags): Promise<number> {
@@ -174,4 +179,26 @@ async function runWithSetup(sweep: Sweep, isFirst: boolean): Promise<void> {
     if (!isRecorded) throw error;
     sweep.abortReason = error.message;
   }
+}
+
+/**
+ * Names the servers and the risks, and asks. It comes before the first execution, because even
+ * that may exceed its quota. Throws a `UsageError` unless the user agrees.
+ */
+async function confirmSweep(targets: readonly SweepTarget[], file: QueryFile, flags: QuotaFlags) {
+  const lines = targets.map((target) => describe(target, file));
+  const ignored = file.ignored.map((text) => `ignored: ${text}`);
+  await confirm([`${file.name} will run on:`, ...lines, ...ignored, RISKS], flags);
+}
+
+function describe(target: SweepTarget, { setup }: QueryFile): string {
+  const { name, version, database, address, quotaBytes, onlyLogs } = target;
+  const quota = quotaBytes > 0 ? `quota ${bytes(quotaBytes)}` : 'no quota';
+  const own = setup.length > 0 ? ", which is Wavetank's own and is dropped afterwards" : '';
+  const parts = [
+    `${version} at ${name} as ${address.user}`,
+    onlyLogs ? `${quota}, which the server only logs` : quota,
+    database === undefined ? 'no default database' : `database ${database}${own}`,
+  ];
+  return `  ${parts.join('; ')}`;
 }

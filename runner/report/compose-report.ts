@@ -3,7 +3,9 @@ import { quoted } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
+import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { briefFinding } from '../../checker/contract/finding.ts';
+import { markKnownDefects } from '../../checker/contract/known-defects.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
@@ -16,12 +18,16 @@ import type {
 } from '../../reports/model/run-report.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { isNotExercised } from '../../reports/summary/check-counts.ts';
+import { skippedCases } from '../../reports/summary/rule-counts.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import { checksOfWorstFailure } from '../phases/worst-failure.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
+import type { RunTarget } from '../settings/target.ts';
 import { targetOf } from '../settings/target.ts';
 import { violationsOfRun } from '../signatures/violations.ts';
 import { isWavetankDefect } from '../simulation/own-defects.ts';
@@ -32,7 +38,6 @@ import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeBase } from './compose-base.ts';
 import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';
-import { composeGaps, hasLostTrace } from './compose-gaps.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { fromReachedAge } from './compose-ledger.ts';
 import {
@@ -42,15 +47,21 @@ import {
   sampledVerifications,
   withSpillBlamed,
 } from './compose-memory.ts';
-import { composeRanking, type Ranking } from './compose-ranking.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { folderCommands, replayPartsOf } from './compose-repetition.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
+import { withoutLesserFindings } from './lesser-findings.ts';
 import { loggedMemoryEvents } from './logged-memory-events.ts';
 import { markPanics } from './mark-panics.ts';
 import type { ReportInput } from './report-input.ts';
 import { sampleLogs } from './sample-logs.ts';
+
+interface Ranking {
+  readonly findings: readonly ContractFinding[];
+  /** The checks that may give the headline. */
+  readonly contenders: readonly CheckResult[];
+}
 
 /** Where a command works, by the paths in it. */
 function scopeOf(command: string): string {
@@ -291,4 +302,29 @@ async function keyOperations({ result, find }: ReportInput, deciding: CheckResul
     const commitTs = op.startTs === undefined ? undefined : truth?.commitTsOf(op.startTs);
     return { op, why: why.get(op.index) ?? '', ...(commitTs === undefined ? {} : { commitTs }) };
   });
+}
+
+/** What no check of a run covers because of its target. */
+function composeGaps(result: PhasesResult, target: RunTarget): string[] {
+  if (hasLostTrace(result, target))
+    return ['Server internals: their checks were lost with the process of the run.'];
+  return target.isSimulated
+    ? [target.notChecked, ...skippedCases(result.checks)]
+    : [target.notChecked];
+}
+
+/** Only the history is left of a simulation whose process has died. */
+function hasLostTrace({ hash }: PhasesResult, target: RunTarget): boolean {
+  return target.isSimulated && hash === '';
+}
+
+function composeRanking(result: PhasesResult, target: RunTarget): Ranking {
+  const { contract, checks, memory } = result;
+  const found = contract?.findings ?? [];
+  // The simulation has no known defects of TiDB.
+  const findings = target.isSimulated ? found : markKnownDefects(found);
+  const candidates = target.isSimulated
+    ? checks.map((check) => withSpillBlamed(check, memory))
+    : withoutLesserFindings(checks, findings);
+  return { findings, contenders: checksOfWorstFailure(candidates) };
 }

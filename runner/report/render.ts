@@ -1,17 +1,20 @@
 import { existsSync } from 'node:fs';
 import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
+import type { Op } from '../../checker/history.ts';
 import { violationIssues } from '../../reports/bug-report/violation-issue.ts';
 import { renderJunit } from '../../reports/ci/junit.ts';
+import { indicesToEmbed, shortened } from '../../reports/drawing/operations/excerpt.ts';
 import type { ShrunkRun } from '../../reports/drawing/page-data.ts';
 import { renderHtml } from '../../reports/html/html.ts';
+import type { HistoryExcerpt } from '../../reports/model/history-excerpt.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
 import { writeFindings } from '../store/finding-files.ts';
+import { historyLines } from '../store/history-lines.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
 import { contributionRows } from './contribution-row.ts';
-import { excerptOf } from './history-excerpt.ts';
 import { filesOf } from './run-files.ts';
 
 /**
@@ -97,4 +100,18 @@ function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
       words: contributionRows(found.contributions),
     }
   );
+}
+
+/** The operations that the page of a run embeds; undefined if its folder has none. */
+function excerptOf(folder: string, report: RunReport): HistoryExcerpt | undefined {
+  const operations: Op[] = [];
+  let isWhole = false;
+  try {
+    isWhole = historyLines(folder, indicesToEmbed(report), (line) =>
+      operations.push(shortened(JSON.parse(line) as Op)),
+    );
+  } catch {
+    // A damaged history must not cost the page, which then says that it has only a part.
+  }
+  return operations.length === 0 ? undefined : { operations, isWhole };
 }

@@ -3,12 +3,13 @@
  * same way. `timeline.ts` then re-randomizes the run from different points in time, to find when
  * the failure became inevitable.
  */
+
+import { SECOND_US } from '../../base/time-units.ts';
 import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { hasStoresForReplicas, topologyFor } from '../settings/options.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { aroundViolation } from './around-violation.ts';
-import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
-import { lowerQuota } from './lower-quota.ts';
+import type { FailingRun, FirstFailing, PlannedOptions, Reduction } from './failing-run.ts';
 import {
   endSooner,
   FIRST_REDUCTIONS,
@@ -18,6 +19,28 @@ import {
   REDUCTIONS,
 } from './reductions.ts';
 import { singleEpisode } from './single-episode.ts';
+import { isLate } from './timeline.ts';
+
+/** Long enough for a few verifications of the default ledger. */
+const RUN_US = 30 * SECOND_US;
+/** The quota is divided by these, the mildest change first. */
+const DIVISORS = [2, 4, 16];
+
+/**
+ * A statement often exceeds its quota only after its table has grown for hours, so no part of those
+ * hours can be removed. A lower quota has the same effect at once.
+ */
+const lowerQuota: Reduction = async (run, firstFailing) => {
+  const { options, quotaBytes } = run;
+  if (quotaBytes === undefined || !isLate(run)) return run;
+  const candidates = DIVISORS.map((divisor) => ({
+    ...options,
+    runTimeUs: RUN_US,
+    plan: { faults: [] },
+    memory: { ...options.memory, memQuotaBytes: Math.ceil(quotaBytes / divisor) },
+  }));
+  return (await firstFailing(candidates)) ?? run;
+};
 
 /**
  * From the second round on, each candidate is also tried with the first few of these seeds: a small

@@ -8,8 +8,7 @@ import { ANALYZE_QUOTA } from '../../../checker/contract/scenario-sql.ts';
 import type { Choices } from '../../shared/choices.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { TMP_STORAGE_QUOTA } from '../server-access.ts';
-import { generateForeignKeyWrite } from './foreign-keys.ts';
-import { generateAnalyze, generateShow } from './metadata.ts';
+import { CHILD, generateForeignKeyWrite } from './foreign-keys.ts';
 import { generateQuery } from './nesting.ts';
 import { holdingParameter, withParameters } from './parameters.ts';
 import { type Generator, unlessBasic } from './query.ts';
@@ -191,4 +190,33 @@ export function generateServerSettings(
   return round > 2 && choices.oneIn(8) && !fixed.has(SPILL_VARIABLE)
     ? { globals: [SPILLS_OFF] }
     : {};
+}
+
+/**
+ * A statement that reads the schema or the statistics. Where rows would vary, as estimates do, a
+ * condition drops them after they were all read.
+ */
+function generateShow({ choices, tables, hasFullSql }: Generator): string {
+  const table = tables.small.sql;
+  return choices.pick([
+    `SHOW FULL COLUMNS FROM ${table}`,
+    `SHOW CREATE TABLE ${table}`,
+    `SHOW INDEX FROM ${table} WHERE Key_name = ''`,
+    "SHOW TABLE STATUS FROM mysql WHERE Name = ''",
+    'SHOW FULL TABLES FROM information_schema',
+    ...(hasFullSql ? ["SHOW STATS_BUCKETS WHERE Table_name = ''"] : []),
+    "SHOW VARIABLES WHERE Variable_name LIKE 'character%'",
+    'SHOW COLLATION',
+    "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'mysql' ORDER BY 2, 1",
+    "SELECT COUNT(table_rows) FROM information_schema.tables WHERE table_schema = 'mysql'",
+  ]);
+}
+
+/**
+ * It has no options, because other statistics would change the plans of later statements. Saving
+ * those of each column takes most of its time, so a table with few is preferred.
+ */
+function generateAnalyze({ tables: { large, small, hasForeignKey } }: Generator): string {
+  if (large.hasWideRows) return `ANALYZE TABLE ${large.sql}`;
+  return `ANALYZE TABLE ${hasForeignKey ? CHILD : small.sql}`;
 }

@@ -18,7 +18,6 @@ import type {
 } from '../../tidb/index.ts';
 import type { KvRequestBody } from '../../tikv/request.ts';
 import { duration, lockPart, newerThan, older } from '../message-parts.ts';
-import { checkBackoff } from './client-backoff.ts';
 import { checkGcLifetime, checkHeartbeatTtl, checkLockTtl } from './client-lifetimes.ts';
 import { WatchedBatchGet, WatchedLatestGet, WatchedScan } from './client-reads.ts';
 import type { ResponseContext } from './response-context.ts';
@@ -215,4 +214,20 @@ export class ClientResponses implements ClientObserver {
   scan(spec: ScanSpec): WatchedScan {
     return new WatchedScan(this.context, spec);
   }
+}
+
+/**
+ * A budget that runs out early fails a statement only during a long outage, where an error is
+ * expected. So each wait is checked: the time that was charged must have passed.
+ */
+function checkBackoff(context: ResponseContext, chargedMs: number, sinceUs: number): void {
+  const { rules, nowUs, activeName } = context;
+  rules.examined['txn.client.backoff']++;
+  const passedMs = Math.round((nowUs() - sinceUs) / 1000);
+  if (chargedMs <= passedMs) return;
+  const observed = `${chargedMs} ms of a backoff budget within ${passedMs} ms`;
+  rules.fail('txn.client.backoff', say`${activeName()} spent ${observed}`, {
+    expected: 'each parallel request has its own budget',
+    observed,
+  });
 }

@@ -3,15 +3,16 @@
  * or WHERE clause then filters.
  */
 
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import { notSimulated } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
+import { formatDatetime } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { selectNode } from '../sql/ast/nodes.ts';
 import type { Select, Show, ShowSubject } from '../sql/index.ts';
 import { type Listing, listing, resultOf, selected, whereLike } from './listing.ts';
-import { statsMeta } from './stats-meta.ts';
 import {
   columns,
   createDatabase,
@@ -177,4 +178,17 @@ function status({ node }: StatementSession): Listing {
 function grants(): Listing {
   const all = "GRANT ALL PRIVILEGES ON *.* TO 'root'@'%' WITH GRANT OPTION";
   return listing(['Grants for User'], [[all]]);
+}
+
+function statsMeta({ node }: StatementSession): Listing {
+  const { schema, statistics } = node.parts.shared;
+  const rows = schema.allTables().flatMap(({ id, database, name }) => {
+    const found = statistics.get(id);
+    if (found === undefined) return [];
+    const time = formatDatetime(VIRTUAL_EPOCH_US + found.atUs, 0);
+    return [[database, name, '', time, 0, found.rows, time]];
+  });
+  const analyzed = node.parts.profile.shown.newColumns ? ['Last_analyze_time'] : [];
+  const nameColumns = ['Db_name', 'Table_name', 'Partition_name'];
+  return listing([...nameColumns, 'Update_time', '#Modify_count', '#Row_count', ...analyzed], rows);
 }

@@ -7,12 +7,12 @@ import { syncBuiltinESMExports } from 'node:module';
 import { readFrom, writeTo } from '../link/descriptor.ts';
 import type { Pipe } from '../link/link.ts';
 import { type ChildSettings, LINK_DESCRIPTOR, SETTINGS_VARIABLE } from '../link/protocol.ts';
+import { snapshot } from '../link/snapshot.ts';
 import { interceptGlobals, interceptModules, timerHook } from '../node/intercept.ts';
 import { Patches } from '../node/patches.ts';
 import { ownAllCode } from '../node/scope.ts';
 import { hookImports, hookRequire } from '../typescript/hooks.ts';
 import { interceptExit } from './exit.ts';
-import { interceptIdentity } from './identity.ts';
 import { interceptLogTransports } from './log-transports.ts';
 import { OwnProcess } from './own-process.ts';
 
@@ -44,3 +44,15 @@ const settings = process.env[SETTINGS_VARIABLE];
 // Node also runs a preload in the thread of its module hooks, which starts after this.
 delete process.env[SETTINGS_VARIABLE];
 if (settings !== undefined) start(JSON.parse(settings));
+
+/** Hides the real process, whose id and host name would differ from run to run. */
+function interceptIdentity(patches: Patches, own: OwnProcess): void {
+  const { name, pid } = own.identity;
+  patches.set(process, 'pid', pid);
+  patches.set(process, 'ppid', 1);
+  patches.set(process.getBuiltinModule('node:os'), 'hostname', () => name);
+  // V8 cannot clone a proxy, which is how an argument from the definition arrives.
+  patches.intercept(globalThis, 'structuredClone', ({ args: [value, ...options], real }) =>
+    real([snapshot(value, (part) => own.membrane.isRemote(part)), ...options]),
+  );
+}

@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { type Exercised, exercisedIn } from '../../../runner/run/exercised.ts';
 import { SILENT } from '../../../runner/run/progress.ts';
@@ -15,13 +16,26 @@ import {
   shrinkLines,
   storyLines,
 } from './failure-text.ts';
-import { runFirstSeed } from './first-seed.ts';
 import { firstNotValid } from './other-seeds.ts';
 import { type Exploration, readExploration } from './read-exploration.ts';
 import type { Explored, ExploreRequest } from './request.ts';
 import { inTurn, runSeed, type SeedRun } from './seed-runner.ts';
 import { shrinkHere } from './shrink-here.ts';
 import { Totals } from './totals.ts';
+
+/**
+ * A start is measured by the JavaScript that it loads, which, unlike its CPU time, gives the same
+ * length on every machine. Each of these sizes doubles the length.
+ */
+const DOUBLING_BYTES = [2.5, 5].map((megabytes) => megabytes * 1e6);
+/** Virtual time of all seeds, unless their number is given. */
+const TOTAL_US = 1200 * SECOND_US;
+
+interface FirstSeed {
+  readonly run: SeedRun;
+  /** Including this one. */
+  readonly seeds: number;
+}
 
 /** Time between two lines of progress; wall ms. */
 const PROGRESS_MS = 15_000;
@@ -154,4 +168,21 @@ async function save({ given, out }: Exploration, options: RunOptions): Promise<R
   });
   addToIndex(out, report.summary.runDir, SILENT.say);
   return report;
+}
+
+/** Runs the first seed, and chooses the length of all runs by the cost of an instance's start. */
+async function runFirstSeed(exploration: Exploration): Promise<FirstSeed> {
+  const { options, given, stopping, choosesLength, seeds } = exploration;
+  let factor = choosesLength ? undefined : 1;
+  const first = await runSeed(options, given, (run) => {
+    const bytes = factor === undefined ? run?.codeBytes() : undefined;
+    if (bytes !== undefined) factor = 2 ** DOUBLING_BYTES.filter((size) => bytes > size).length;
+    return stopping() || (factor ?? 1) > 1;
+  });
+  const runTimeUs = options.runTimeUs * (factor ?? 1);
+  const run =
+    runTimeUs === options.runTimeUs
+      ? first
+      : await runSeed({ ...options, runTimeUs }, given, stopping);
+  return { run, seeds: seeds ?? (choosesLength ? Math.ceil(TOTAL_US / runTimeUs) : 20) };
 }

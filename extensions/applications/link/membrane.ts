@@ -13,8 +13,29 @@ import type { NodeProcess } from '../node/node-process.ts';
 import { activeScope, scopes } from '../node/scope.ts';
 import { build, copiedKindOf, isCloned, isData, partsOf } from './copies.ts';
 import type { Encoded } from './encoded.ts';
-import { INTRINSIC_NAMES, INTRINSICS } from './intrinsics.ts';
 import { OPERATIONS, type ProxyOperation, remoteObject } from './remote-object.ts';
+
+/** Values that each process has of its own, so that `instanceof Map` holds across the link. */
+
+// biome-ignore format: a word list is easier to scan in rows
+const CLASSES = [
+  'Object', 'Function', 'Array', 'Map', 'Set', 'Promise', 'Error', 'Date', 'RegExp', 'String',
+  'Number', 'Boolean',
+] as const;
+
+const INTRINSICS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
+  ...CLASSES.flatMap((name): [string, unknown][] => [
+    [name, globalThis[name]],
+    [`${name}.prototype`, globalThis[name].prototype],
+  ]),
+  ...Object.getOwnPropertyNames(Symbol)
+    .map((name): [string, unknown] => [`Symbol.${name}`, Reflect.get(Symbol, name)])
+    .filter(([, value]) => typeof value === 'symbol'),
+]);
+
+const INTRINSIC_NAMES: ReadonlyMap<unknown, string> = new Map(
+  [...INTRINSICS].map(([name, value]) => [value, name]),
+);
 
 /** The place of a call in the asynchronous contexts of both sides. */
 interface Caller {

@@ -1,20 +1,30 @@
 import { counted } from '../../../base/counted.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { kindNamed } from '../../../cases/index.ts';
+import { compose } from '../../../checker/checker.ts';
 import { Interrupt } from '../../../commands/shared/interrupt.ts';
 import { printResult, sayFor } from '../../../commands/shared/output.ts';
 import { printable } from '../../../reports/terminal/printable.ts';
+import { UNWATCHED } from '../../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../../runner/phases/run-phases.ts';
 import type { RunCommandFlags } from '../../../runner/request/common-flags.ts';
 import { resolve } from '../../../runner/request/resolve.ts';
+import type { Loaded } from '../../../runner/run/load-definitions.ts';
 import { loadDefinitions } from '../../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import { targetOf } from '../../../runner/settings/target.ts';
 import { EXIT } from '../../../runner/store/exit-code.ts';
 import type { Diagnosis } from '../fault/diagnosis.ts';
+import { failed, ok } from '../fault/diagnosis.ts';
 import { realTarget, withNodesOf } from '../real-target.ts';
 import { checkBase } from '../regressions/index.ts';
+import { assembleTarget } from '../run/assemble-target.ts';
 import { preflight } from './preflight.ts';
-import { tryCase } from './try-case.ts';
+
+const RUN_TIME_US = 2 * SECOND_US;
+const LIMIT_MS = 30_000;
+const SUBJECT = 'trial run';
 
 export type PreflightFlags = RunCommandFlags & { readonly nemesis?: string; readonly force?: true };
 
@@ -85,4 +95,26 @@ function renderTable({ ready, checks }: PreflightResult): string {
   const failures = checks.filter(isFailure).length;
   const problem = failures === 0 ? 'interrupted' : `${counted(failures, 'check')} failed`;
   return `${printable(lines.join('\n'))}\n\n${ready ? 'ready' : `not ready: ${problem}`}\n`;
+}
+
+/** Runs a user's case briefly and without faults: only that shows which privileges it needs. */
+async function tryCase({ options, kind }: Loaded, stopping: () => boolean): Promise<Diagnosis> {
+  const deadlineMs = performance.now() + LIMIT_MS;
+  let firstError: string | undefined;
+  const input = await assembleTarget(
+    { ...options, runTimeUs: RUN_TIME_US, plan: { faults: [] } },
+    {
+      ...UNWATCHED,
+      operation({ error }) {
+        firstError ??= error;
+      },
+      stopping: () => stopping() || performance.now() > deadlineMs,
+    },
+    kind,
+    { isUnattended: true },
+  );
+  const { verdict, check, cause } = compose((await runPhases(input)).checks);
+  if (verdict === 'valid') return ok(SUBJECT, 'valid without faults');
+  const hint = firstError === undefined ? '' : `; first error: ${firstError}`;
+  return failed(SUBJECT, `${verdict} without faults: ${check}: ${cause}${hint}`);
 }

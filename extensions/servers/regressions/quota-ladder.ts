@@ -4,10 +4,13 @@ import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import type { BaseOutcome, QuotaOutcome } from '../../../checker/contract/scenario.ts';
+import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { FindingRepeater } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
-import { changedOperator } from './changed-operator.ts';
 import { onBoth, type Sides } from './sides.ts';
+
+/** The units of `FormatBytes` in TiDB's `util/memory`. */
+const UNITS = ['Bytes', 'KB', 'MB', 'GB'];
 
 /** The builds must differ under two quotas that are this far apart. */
 const MARGIN = 1.25;
@@ -168,4 +171,36 @@ export class QuotaLadder {
 /** To whole KiB, so that a script has a readable quota. */
 function rounded(bytes: number): number {
   return Math.max(1, Math.round(bytes / 1024)) * 1024;
+}
+
+/**
+ * The operator whose memory has grown most from one EXPLAIN ANALYZE to another. Undefined unless it
+ * has grown by both `factor` and `leastBytes`.
+ */
+function changedOperator(
+  from: QueryResult | undefined,
+  to: QueryResult | undefined,
+  factor: number,
+  leastBytes: number,
+): string | undefined {
+  if (from === undefined || to === undefined) return undefined;
+  const before = memoryByOperator(from);
+  const growths = [...memoryByOperator(to)].flatMap(([operator, bytes]) => {
+    const earlier = before.get(operator) ?? 0;
+    const isClear = bytes >= factor * earlier && bytes - earlier >= leastBytes;
+    return isClear ? [{ operator, bytes: bytes - earlier }] : [];
+  });
+  return growths.sort((a, b) => b.bytes - a.bytes)[0]?.operator;
+}
+
+function memoryByOperator({ columns, rows }: QueryResult): Map<string, number> {
+  const sums = new Map<string, number>();
+  for (const row of rows) {
+    const cell = (column: string): string => String(row[columns.indexOf(column)]);
+    const [operator = ''] = /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(cell('id')) ?? [];
+    const [amount, unit = ''] = cell('memory').split(' ');
+    const bytes = UNITS.includes(unit) ? Number(amount) * 1024 ** UNITS.indexOf(unit) : 0;
+    sums.set(operator, (sums.get(operator) ?? 0) + bytes);
+  }
+  return sums;
 }

@@ -3,14 +3,15 @@ import { panickedStatement } from '../../wording/panics.ts';
 import { MemoryCloseUp } from '../memory/memory-close-up.tsx';
 import { Panics } from '../memory/panics.tsx';
 import type { Run } from '../open-run.ts';
+import { Card } from '../parts/card.tsx';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
 import { AccountEntries } from './account-entries.tsx';
 import { KeyOperations } from './key-operations.tsx';
-import { LastOutput } from './last-output.tsx';
 import { Leaders } from './leaders.tsx';
 import { RowDifferences } from './row-differences.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
 import { ServerCard } from './server-card.tsx';
-import { SqlScript } from './sql-script.tsx';
 import { WaitChain } from './wait-chain.tsx';
 
 /** The pictures that prove the headline, the most specific first. */
@@ -61,5 +62,29 @@ export function Pictures(run: Run): JSX.Element {
       {first?.scene && <Leaders {...run} scene={first.scene} atUs={first.atUs} />}
       {!sequence && !first?.scene && !culprit && !hasSteps && <KeyOperations {...run} />}
     </>
+  );
+}
+
+/** The last lines that an instance of an application wrote before it failed. */
+function LastOutput({ lines }: { readonly lines: readonly string[] }): JSX.Element {
+  return (
+    <Card id="output" title="Last output of the instance" hint="Its log has every line.">
+      <ScrollBox label="Last output of the instance">
+        <pre>{lines.join('\n')}</pre>
+      </ScrollBox>
+    </Card>
+  );
+}
+
+/** The statements that repeat a violation in any SQL client. */
+function SqlScript({ lines }: { readonly lines: readonly string[] }): JSX.Element {
+  const text = `${lines.join('\n')}\n`;
+  const copy = <CopyButton label="Copy" purpose="the SQL script" text={() => text} />;
+  return (
+    <Card id="script" title="SQL script" hint="It fails without faults, too." tools={copy}>
+      <ScrollBox label="SQL script">
+        <pre>{text}</pre>
+      </ScrollBox>
+    </Card>
   );
 }

@@ -1,7 +1,11 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import { clockMs, span } from '../../../base/virtual-time.ts';
-import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
+import type {
+  StatementQuotaAction,
+  TrackedBytes,
+  WorstStatement,
+} from '../../model/memory-report.ts';
 import type { Retraced } from '../../model/retraced.ts';
 import { termsIn } from '../../wording/glossary.ts';
 import { nameOfAction } from '../../wording/memory-words.ts';
@@ -10,13 +14,13 @@ import { bytes } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { LogText } from '../parts/log-text.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
+import { share } from '../parts/share.ts';
 import { type Columns, Table, textColumns } from '../parts/table.tsx';
 import { Terms } from '../parts/terms.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { View } from '../time/view.ts';
 import { ActionName, percent } from './actions.tsx';
 import { isLeftOnDisk, StatementChart } from './statement-chart.tsx';
-import { Trackers } from './trackers.tsx';
 
 const TITLES = {
   statements: 'Highest use of a quota',
@@ -138,4 +142,24 @@ function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Elemen
       {tableOf('Quota actions', actions.slice(-LAST_ACTIONS))}
     </div>
   );
+}
+
+/** The memory trackers at the peak, with one bar each. */
+function Trackers({ peak, isLeft }: { peak: TrackedBytes; isLeft: boolean }): JSX.Element {
+  type Row = TrackedBytes & { readonly depth: number };
+  const rowsOf = (tracker: TrackedBytes, depth: number): Row[] => [
+    { ...tracker, depth },
+    ...tracker.children.flatMap((child) => rowsOf(child, depth + 1)),
+  ];
+  const name = (row: Row) => <span style={{ paddingLeft: `${row.depth * 16}px` }}>{row.name}</span>;
+  const columns: Columns<Row> = [
+    [isLeft ? 'after it ended' : 'at the peak', 'tight', name],
+    ['tracked', 'num tight', (row) => bytes(row.consumed)],
+    [
+      '',
+      'wide',
+      (row) => <div class="bar" style={{ width: share(row.consumed, peak.consumed) }} />,
+    ],
+  ];
+  return <Table class="peak" columns={columns} rows={rowsOf(peak, 0)} />;
 }

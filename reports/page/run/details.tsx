@@ -1,13 +1,14 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
+import type { RunFiles } from '../../drawing/page-data.ts';
 import { describeLargest } from '../../wording/memory-words.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../wording/recovery.ts';
 import { wordingOf } from '../../wording/target-wording.ts';
 import { bytes, verificationRows } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
+import { FileLink } from '../parts/file-link.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
-import { Files } from './files.tsx';
 
 type Report = Run['report'];
 
@@ -83,4 +84,25 @@ function nodeCounts(nodes: Report['nodes']): string {
     return `${number} ${NODE_KINDS[kind] ?? kind}`;
   });
   return counts.length === 0 ? 'external servers' : counts.join(', ');
+}
+
+/** Links to the files beside the page. */
+function Files({ logs, others, index }: RunFiles): JSX.Element {
+  const links = (paths: readonly string[]) => paths.map((path) => [<FileLink path={path} />, ' ']);
+  const isHistory = (path: string): boolean => path.startsWith('history');
+  const terms: Term[] = [
+    [
+      'logs',
+      logs.length > 0 ? links(logs) : 'none: only TiDB nodes have a log, and none was saved',
+    ],
+    ['history', others.some(isHistory) ? links(others.filter(isHistory)) : 'none was saved'],
+    ['others', links(others.filter((path) => !isHistory(path)))],
+  ];
+  if (index !== undefined)
+    terms.push(['all runs', <FileLink path={index}>index of the results folder</FileLink>]);
+  return (
+    <Card id="files" title="Files">
+      <Terms class="facts" terms={terms} />
+    </Card>
+  );
 }

@@ -1,10 +1,19 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { SECOND_US } from '../../../base/time-units.ts';
+import { toLanes } from '../../drawing/timeline-lanes.ts';
 import { standingOf } from '../../summary/standing.ts';
+import { OperationCharts } from '../charts/operation-charts.tsx';
+import { Timeline } from '../charts/timeline.tsx';
 import { CoverageMatrix } from '../findings/coverage-matrix.tsx';
 import { hasMemorySection, Memory } from '../memory/memory.tsx';
 import type { Run } from '../open-run.ts';
 import { Operations } from '../operations/operations.tsx';
+import { Card } from '../parts/card.tsx';
+import { CopyableCommand } from '../parts/copyable-command.tsx';
 import type { Tab } from '../parts/tabs.ts';
+import { type Term, Terms } from '../parts/terms.tsx';
+import { ZoomButtons } from '../time/zoom-buttons.tsx';
 import { Checks } from './checks.tsx';
 import { Details } from './details.tsx';
 import { Errors } from './errors.tsx';
@@ -16,9 +25,9 @@ import { Logs } from './logs.tsx';
 import { Overview } from './overview.tsx';
 import { hasClusterSection, RealCluster } from './real-cluster.tsx';
 import { hasRecoverySection, Recovery } from './recovery.tsx';
-import { Reproduce } from './reproduce.tsx';
+import { Rerun } from './rerun.tsx';
 import { hasResourcesSection, leadsWithResources, Resources } from './resources.tsx';
-import { RunTimeline } from './run-timeline.tsx';
+import { Smallest } from './smallest.tsx';
 import { Workspace } from './workspace.tsx';
 
 /** The tabs of a run. A link to a section that no tab lists leads to the first. */
@@ -113,5 +122,38 @@ function clusterTab(run: Run, isFailure: boolean): Tab | false {
         </Workspace>
       ),
     }
+  );
+}
+
+/** The ways to run it again: in a shell, shrunk, and in this page. */
+function Reproduce(run: Run): JSX.Element {
+  const commands = run.report.commands.map(
+    (each): Term => [each.purpose, <CopyableCommand {...each} />],
+  );
+  return (
+    <div id="reproduce">
+      <Card title="Commands">
+        <Terms class="commands" terms={commands} />
+      </Card>
+      {run.shrunk && <Smallest {...run.shrunk} />}
+      <Rerun {...run} />
+    </div>
+  );
+}
+
+/** The nodes and their faults, above the throughput and latency of the clients. */
+function RunTimeline(run: Run): JSX.Element {
+  const { report, keyOperations, view } = run;
+  const lanes = useMemo(() => toLanes({ ...report, operations: keyOperations }), [report]);
+  return (
+    <Card id="timeline" title="Timeline" tools={<ZoomButtons view={view} />}>
+      <Timeline
+        view={view}
+        lanes={lanes}
+        label="timeline of nodes and faults"
+        violationUs={report.firstViolation?.atUs}
+      />
+      <OperationCharts {...run} />
+    </Card>
   );
 }

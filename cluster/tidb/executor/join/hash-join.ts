@@ -1,6 +1,7 @@
 import { settleAll, type Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
 import { formatRounded } from '../../explain-duration.ts';
+import { sumOf } from '../../memory/chunk-bytes.ts';
 import { LABEL_BUILD_SIDE } from '../../memory/labels.ts';
 import { recovering } from '../../memory/panic.ts';
 import { RECOVERABLE_GOROUTINE } from '../../memory/recover-sites.ts';
@@ -9,11 +10,19 @@ import { frame } from '../../memory/stack.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import { type StatementContext, spendCpu } from '../context.ts';
 import type { RuntimeDetail } from '../explain/runtime-stats.ts';
+import type { TableBytes } from '../go-map-bytes.ts';
+import { extraBuckets } from '../held-bytes.ts';
 import { type Executor, operator, type Rows } from '../plan.ts';
 import { pagesOf } from '../rows/columns.ts';
 import { SpillableRows } from '../rows/spillable-rows.ts';
-import { BuildTable, HashTableBytes } from './build-table.ts';
-import { heldTableBytes } from './held-table.ts';
+import {
+  BuildTable,
+  ENTRY_BYTES,
+  FIRST_SLICE,
+  HashTableBytes,
+  LARGEST_SLICE,
+  SHARDS,
+} from './build-table.ts';
 import { Join, type JoinOptions, type JoinSide, newPairs } from './join.ts';
 
 /** Probe rows looked up per batch. */
@@ -200,4 +209,20 @@ class HashJoinStats implements RuntimeDetail {
     ];
     return `build_hash_table:{${build.join(', ')}}, probe:{${probe.join(', ')}}`;
   }
+}
+
+/** For the memory audit: the size of a join's hash table, from a walk over its entries. */
+function heldTableBytes(table: BuildTable, { tracksJoinTable, joinBucket }: TableBytes) {
+  if (!tracksJoinTable) return 0;
+  const keysByShard = new Int32Array(SHARDS);
+  let entries = 0;
+  table.forEachEntry((hash, isFirstOfKey) => {
+    entries++;
+    if (isFirstOfKey) (keysByShard[(hash >>> 0) % SHARDS] as number)++;
+  });
+  let capacity = 0;
+  for (let slice = FIRST_SLICE; capacity < entries; slice = Math.min(LARGEST_SLICE, 2 * slice)) {
+    capacity += slice;
+  }
+  return capacity * ENTRY_BYTES + joinBucket * sumOf(keysByShard, extraBuckets);
 }

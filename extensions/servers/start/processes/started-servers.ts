@@ -1,12 +1,17 @@
+import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../../../base/counted.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
+import { messageOf } from '../../../../checker/errors/error-message.ts';
 import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../../nemesis/faults/fault.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
 import { Interrupted } from '../../../../runner/phases/interrupted.ts';
 import type { Address } from '../../../../runner/settings/address.ts';
+import { makeFolder } from '../../../../runner/store/make-folder.ts';
 import type { HealthProbe } from '../../connect/health-probe.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
 import { inSession, succeeds } from '../../connect/server-queries.ts';
@@ -25,7 +30,6 @@ import type { ServerProcess } from '../../process/server-process.ts';
 import type { Intent, Opening, OwnServer, Servers, ServersUptime } from '../servers.ts';
 import { GroupFaults, isOnClock } from './group-faults.ts';
 import { InitialState } from './initial-state.ts';
-import { keepLogs } from './keep-logs.ts';
 import { ServerGroup } from './server-group.ts';
 import { startGroups, untilPdServes, untilReplicated } from './start-order.ts';
 
@@ -301,4 +305,20 @@ async function interruption(stopping: () => boolean, over: AbortSignal): Promise
     if (over.aborted) return;
   }
   throw new Interrupted();
+}
+
+/** Copies the logs of a failed start, and returns a line that says where to, or why not. */
+function keepLogs(servers: readonly ServerProcess[], out: string = tmpdir()): string | undefined {
+  const logs = servers.flatMap(({ name, log }) =>
+    log.files.filter(existsSync).map((path) => ({ name, text: readFileSync(path) })),
+  );
+  if (logs.every(({ text }) => text.length === 0)) return undefined;
+  try {
+    makeFolder(out);
+    const folder = mkdtempSync(join(out, 'failed-start-'));
+    for (const { name, text } of logs) appendFileSync(join(folder, `${name}.log`), text);
+    return `the servers' logs are in ${folder}`;
+  } catch (error) {
+    return `the servers' logs could not be kept: ${messageOf(error)}`;
+  }
 }
