@@ -55,9 +55,9 @@ export interface TransferValue {
    */
   readonly cidA: number | null;
   readonly cidB: number | null;
-  /** The balances of `a` and `b` as far as it has read them; absent in older histories. */
+  /** The balances of `a` and `b` as far as it has read them; absent if not recorded. */
   readonly balances?: readonly [number, number?];
-  /** Index of the TiDB node that it was sent to; absent in older histories. */
+  /** Index of the TiDB node that it was sent to; absent if not recorded. */
   readonly server?: number;
 }
 

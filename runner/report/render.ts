@@ -10,7 +10,9 @@ import type { HistoryExcerpt } from '../../reports/model/history-excerpt.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
 import { writeFindings } from '../store/finding-files.ts';
+import { historyFormatOf } from '../store/history-files.ts';
 import { historyLines } from '../store/history-lines.ts';
+import { parseOp } from '../store/read/history.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
@@ -107,8 +109,9 @@ function excerptOf(folder: string, report: RunReport): HistoryExcerpt | undefine
   const operations: Op[] = [];
   let isWhole = false;
   try {
+    const format = historyFormatOf(folder);
     isWhole = historyLines(folder, indicesToEmbed(report), (line) =>
-      operations.push(shortened(JSON.parse(line) as Op)),
+      operations.push(shortened(parseOp(line, format))),
     );
   } catch {
     // A damaged history must not cost the page, which then says that it has only a part.

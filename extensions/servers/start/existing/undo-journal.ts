@@ -1,8 +1,9 @@
-import { lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ifPossible } from '../../../../base/if-possible.ts';
 import { moveOwn, removeOwn, replaceFile } from '../../../../runner/store/claim/own-files.ts';
+import { FileFormat } from '../../../../runner/store/file-format.ts';
 import { lives, thisPlace } from '../../../../runner/store/live-process.ts';
 import { createWorkFolder, ownerOf } from '../../process/orphans.ts';
 import { killRunningCommands, runAtExit, runCommand, type UserCommand } from './run-command.ts';
@@ -13,6 +14,7 @@ export interface UndoCommand extends UserCommand {
 }
 
 const FILE = 'undo.json';
+const JOURNAL = new FileFormat<JournalFile>();
 
 /** The contents of the file. Its keys are a stored format. */
 interface JournalFile {
@@ -58,7 +60,7 @@ export class UndoJournal {
 
 function write(folder: string, owed: readonly UndoCommand[]): void {
   const contents: JournalFile = { place: thisPlace(), owed };
-  replaceFile(join(folder, FILE), JSON.stringify(contents));
+  replaceFile(join(folder, FILE), JSON.stringify(JOURNAL.stamp(contents)));
 }
 
 /** Undoes the faults that earlier runs left active; returns how many there were. */
@@ -97,7 +99,7 @@ function abandonedIn(folder: string, owner: number | undefined) {
   return ifPossible(() => {
     const { uid } = lstatSync(folder);
     if (uid !== process.getuid?.()) return undefined;
-    const { place, owed } = JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as JournalFile;
+    const { place, owed } = JOURNAL.read(join(folder, FILE));
     return place === thisPlace() && lives(owner) ? undefined : owed;
   });
 }
