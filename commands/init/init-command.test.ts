@@ -162,7 +162,7 @@ describe('wavetank init in a checkout of TiDB', () => {
       ['soak', undefined, { base: againstBase.base }],
     ]);
     for (const file of [PULL_REQUEST, WORKFLOW]) {
-      expect(scriptsOf(at(file))).toContain('make server');
+      expect(scriptsOf(at(file))).toContain('GOFLAGS=-cover make server');
       expect(scriptsOf(at(file)).join('\n')).not.toMatch(/npm ci|\$\{\{/);
     }
   });
@@ -256,7 +256,7 @@ function scriptsOf(file: string): string[] {
 function commandsOf(file: string): [string, never, never][] {
   const called: [string, never, never][] = [];
   for (const script of scriptsOf(file)) {
-    const line = /^(?:npx (?:--no -- )?)?wavetank (.*)$/.exec(script)?.[1];
+    const line = /^(?:exec )?(?:npx (?:--no -- )?)?wavetank (.*)$/.exec(script)?.[1];
     if (line === undefined) continue;
     const words = line
       .replace(/\$\{\w+:\+(.*?)\}/g, '$1')

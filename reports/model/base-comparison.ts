@@ -1,3 +1,5 @@
+import type { ChangeCoverage } from './change-coverage.ts';
+
 /** A `tidb-server`, as its `-V` describes it. */
 export interface TestedBuild {
   /** The absolute path of the binary. */
@@ -36,6 +38,10 @@ export interface BaseComparison extends ComparedBuilds {
   readonly unlabelled: number;
   /** Number of statements that both builds executed under falling quotas; absent if none. */
   readonly statements?: number;
+  /** Which changed lines ran. Only a run has it, and only of a build with Go's coverage. */
+  readonly coverage?: ChangeCoverage;
+  /** Why a run has no `coverage`, and how to get it. */
+  readonly whyNoCoverage?: string;
   /** Why the comparison did not finish; absent if it did. */
   readonly incomplete?: string;
 }

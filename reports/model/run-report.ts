@@ -3,6 +3,7 @@ import type { Op } from '../../checker/history.ts';
 import type { ContractSummary } from '../../checker/quota/run-contract.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/faults/fault.ts';
 import type { TargetKind } from '../../nemesis/faults/targets.ts';
+import type { MarkedDiff } from './change-coverage.ts';
 import type { FindingOrigin } from './finding-origin.ts';
 import type { MemoryReport } from './memory-report.ts';
 import type { RealClusterReport, VerificationUsage } from './real-cluster.ts';
@@ -59,6 +60,8 @@ export interface RunReport {
   /** Gaps that the checks do not cover, one sentence each. */
   readonly notChecked: readonly string[];
   readonly contract?: ContractSummary & { readonly origin: FindingOrigin };
+  /** The diff against the base, if the build has coverage. */
+  readonly change?: readonly MarkedDiff[];
   readonly replayCommand: string;
   /**
    * The run's options, which the page uses to repeat it; absent if the run used real servers, or

@@ -1,22 +1,31 @@
 /** The words for a comparison with a base. Runs and soaks share them. */
+
 import { count, counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Label } from '../../rules/label.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { BaseComparison, ComparedBuilds } from '../model/base-comparison.ts';
+import type { MarkedDiff } from '../model/change-coverage.ts';
 import { joined } from '../terminal/terminal.ts';
+import { changeRows, untestedChange } from './change-lines.ts';
 
 const SHORT_HASH = 10;
 
-export type ComparisonFacts = ComparedBuilds & Pick<BaseComparison, 'statements' | 'incomplete'>;
+export interface CoverageFacts extends Pick<BaseComparison, 'coverage' | 'whyNoCoverage'> {
+  readonly diff?: readonly MarkedDiff[];
+}
+
+export type ComparisonFacts = ComparedBuilds &
+  CoverageFacts &
+  Pick<BaseComparison, 'statements' | 'incomplete'>;
 
 /**
  * @param labels one for each distinct finding; undefined for one that was not repeated
  * @param isUndecided whether a run has no verdict, so that it may have missed a regression
  */
 export function comparisonOf(
-  { build, base, isIdentical, statements, incomplete }: ComparisonFacts,
+  { build, base, isIdentical, statements, incomplete, coverage, whyNoCoverage }: ComparisonFacts,
   labels: readonly (Label | undefined)[],
   isUndecided: boolean,
 ): BaseComparison {
@@ -32,8 +41,11 @@ export function comparisonOf(
     unlabelled + failing > 0 ||
     labels.some((label) => label?.name === 'unconfirmed' && label.isCutShort);
   const none = isOpen ? 'no confirmed regression' : 'no regression';
-  const parts = [
-    `${regressions > 0 ? counted(regressions, 'regression') : none} against ${name}`,
+  const untested = untestedChange(coverage);
+  const found = `${regressions > 0 ? counted(regressions, 'regression') : none} against ${name}`;
+  const parts: (string | false | undefined)[] = [
+    regressions === 0 && untested !== undefined ? false : found,
+    untested ?? false,
     isIdentical && 'the build and the base are identical files',
     failing > 0 && `${counted(failing, 'unconfirmed finding')} ${failing > 1 ? 'fail' : 'fails'}`,
     findingsAre(unlabelled, 'not compared'),
@@ -52,6 +64,8 @@ export function comparisonOf(
     unconfirmed,
     unlabelled,
     ...(statements && { statements }),
+    ...(coverage && { coverage }),
+    ...(whyNoCoverage && { whyNoCoverage }),
     ...(incomplete && { incomplete }),
   };
 }
@@ -94,7 +108,7 @@ export function baseRows(
     ...[...byReport].flatMap(([path, own]) => [...own.map(labelLine), ...(path ? [path] : [])]),
   ];
   const foldedAs = labelled.length > 0 && counted(labelled.length, 'labelled finding');
-  return [{ name: 'base', lines, ...(foldedAs && { foldedAs }) }];
+  return [{ name: 'base', lines, ...(foldedAs && { foldedAs }) }, ...changeRows(comparison)];
 }
 
 type Labelled = Violation & { readonly label: Label };

@@ -135,6 +135,7 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     series: result.series,
     ...sampledVerifications(result.pressure),
     ...(memory === undefined ? {} : { memory }),
+    ...(result.base?.diff && { change: result.base.diff }),
     ...(result.contract && { contract: { ...result.contract, findings, origin } }),
     checks: result.checks.map((check) =>
       withServerLogs(withSpillBlamed(check, result.memory), input.logs),

@@ -20,9 +20,12 @@ import { expression, RUNNER, type Workflow, type WorkflowStep } from './workflow
 export const BASE_BINARY = 'bin/base/tidb-server';
 const AGAINST_BASE = `--target local --base ${BASE_BINARY}`;
 
+/** The result then says which changed lines ran. With it, both builds share one cache and one speed. */
+const MAKE_SERVER = 'GOFLAGS=-cover make server';
+
 export const SEARCH_MINUTES = 15;
-/** A search may overrun its time to finish the label of a finding. */
-const LABEL_MINUTES = 10;
+/** A search overruns its time by at most a tenth. */
+const LABEL_MINUTES = 3;
 /** For two builds without a cache, and the other steps. */
 const BUILD_MINUTES = 90;
 /** A seed that begins just in time may wait an hour for its checks, and is then repeated. */
@@ -53,10 +56,10 @@ function builds(base: string): WorkflowStep[] {
       comment: 'setup-go has pinned the Go of the change, and the base may need a newer one.',
       id: 'build-base',
       env: { GOTOOLCHAIN: 'auto' },
-      run: `make server TARGET=${BASE_BINARY}`,
+      run: `${MAKE_SERVER} TARGET=${BASE_BINARY}`,
     },
     { id: 'check-out-change', run: 'git switch --detach "$GITHUB_SHA"' },
-    { id: 'build', run: 'make server' },
+    { id: 'build', run: MAKE_SERVER },
     { run: 'echo "$PWD/bin" >> "$GITHUB_PATH"' },
   ];
 }
@@ -65,10 +68,11 @@ function builds(base: string): WorkflowStep[] {
 export function pullRequestWorkflow(tarball: string, out: string): Workflow {
   const { steps, wavetank } = withoutPackageJson(tarball);
   const search: WorkflowStep = {
-    comment: 'Without PD and TiKV, TiDB runs on its embedded store.',
+    comment:
+      'Without PD and TiKV, TiDB runs on its embedded store. The runner signals only the shell, so exec replaces that.',
     name: 'search for regressions',
     'timeout-minutes': SEARCH_MINUTES + LABEL_MINUTES,
-    run: `${wavetank} run memory ${AGAINST_BASE} --for ${SEARCH_MINUTES}m --out ${quoted(out)}`,
+    run: `exec ${wavetank} run memory ${AGAINST_BASE} --for ${SEARCH_MINUTES}m --out ${quoted(out)}`,
   };
   const upload: WorkflowStep = {
     uses: UPLOAD,

@@ -22,6 +22,7 @@ import type { RealContract } from '../observe/contract/real-contract.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 import { openWorld } from '../open-world.ts';
 import { realTarget } from '../real-target.ts';
+import type { Opening } from '../start/servers.ts';
 import { REPETITIONS, repetitionsFor } from './repetitions.ts';
 import { type Baseline, ScriptRunner } from './script-runner.ts';
 import { NO_STORAGE_BYTES } from './smaller-scenarios.ts';
@@ -39,7 +40,7 @@ const MAX_HANGS_ON_EXISTING = 4;
 
 export const TOO_SLOW = 'it is too slow without pressure';
 
-export interface RepeatControl {
+export interface RepeatControl extends Pick<Opening, 'coverage'> {
   say(text: string): void;
   stopping(): boolean;
 }

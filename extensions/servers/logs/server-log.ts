@@ -21,6 +21,8 @@ type Queues = { readonly [Kind in keyof LogEvents]: LogEvents[Kind][] };
 export class ServerLog extends EventEmitter<{ line: [line: string] }> {
   /** Also those that were taken: one crash explains both an exit and the end of a statement. */
   readonly crashes: LoggedPanic[] = [];
+  /** While this is set, its entries are no events. */
+  isMuted = false;
   private readonly queues: Queues = {
     start: [],
     crash: [],
@@ -92,6 +94,7 @@ export class ServerLog extends EventEmitter<{ line: [line: string] }> {
   }
 
   private readonly add = (entry: LogEntry): void => {
+    if (this.isMuted) return;
     const { start, crash, alarm, panic, spill, limitKill } = this.eventsOf(entry);
     if (start) this.queues.start.push(start);
     if (crash) this.crashes.push(crash);

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { WORK_FOLDER_VARIABLE } from './orphans.ts';
 
 /**
@@ -43,6 +44,13 @@ export class Guard {
     this.shell.stdin?.on('error', () => undefined);
   }
 
+  /** Lets this process exit without `end`. */
+  unref(): this {
+    this.shell.unref();
+    (this.shell.stdin as Socket | null)?.unref();
+    return this;
+  }
+
   add(group: number): void {
     this.shell.stdin?.write(`+ ${group}\n`);
   }
@@ -63,6 +71,7 @@ export class Guard {
   /** Kills all groups and removes the folder. */
   async end(): Promise<void> {
     if ((this.shell.exitCode ?? this.shell.signalCode) !== null) return;
+    this.shell.ref();
     const ended = once(this.shell, 'exit');
     this.shell.stdin?.end();
     await ended;

@@ -17,6 +17,7 @@ import { type HealthCheck, HealthProbe } from '../connect/health-probe.ts';
 import { describeCrash } from '../logs/crashes.ts';
 import { ServerLog } from '../logs/server-log.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
+import type { CoverageFolder } from './coverage-folder.ts';
 import type { Guard } from './guard.ts';
 import { LastLines } from './last-lines.ts';
 import { bootstrapFlags, type Login } from './login.ts';
@@ -43,6 +44,9 @@ const UNREACHABLE = new RegExp(
 const NOTICE_MS = 10_000;
 const PREPARE_LIMIT_MS = 600_000;
 
+/** TiDB waits 15 s for open transactions before it exits. */
+const SAVE_COVERAGE_MS = 20_000;
+
 const POLL_MS = 50;
 const GROUP_POLL_MS = 250;
 const LINES_QUOTED = 5;
@@ -64,6 +68,8 @@ export interface ServerSetup {
   /** Undefined if the server does not speak SQL, and only its port is probed. */
   readonly login: Login | undefined;
   readonly guard: Guard;
+  /** Only of a TiDB whose coverage is wanted. */
+  readonly coverage?: CoverageFolder | undefined;
   readonly startTimeoutMs: number;
   /** Whether a server that it needs has been down since that time of `performance.now()`. */
   hadOutageSince(ms: number): boolean;
@@ -202,6 +208,7 @@ export class ServerProcess {
       stdio: ['ignore', log, log],
     });
     closeSync(log);
+    if (this.setup.coverage) this.setup.coverage.launches++;
     this.shouldRun = true;
     this.launchedMs = performance.now();
     this.last = new LastLines();
@@ -233,6 +240,7 @@ export class ServerProcess {
   async reinstall(config: Readonly<Record<string, number>>): Promise<string | undefined> {
     const { folder, kind } = this.setup;
     const outages = this.probe.downtimes.length;
+    await this.saveCoverage(SAVE_COVERAGE_MS);
     this.kill();
     await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';
@@ -294,6 +302,22 @@ export class ServerProcess {
     this.shutdown = new Shutdown(this.setup, this.pid);
     this.probe.markDown('stopped');
     this.signal('SIGTERM');
+  }
+
+  /**
+   * Lets a build with coverage exit by itself, before a kill. The statements that hang on it may
+   * disturb that shutdown, so it is not judged.
+   */
+  async saveCoverage(limitMs: number): Promise<void> {
+    if (this.isKilled || this.child === undefined || !this.setup.coverage?.isInstrumented) return;
+    this.log.flush();
+    this.log.isMuted = true;
+    this.shouldRun = false;
+    this.signal('SIGTERM');
+    const untilMs = performance.now() + limitMs;
+    while (this.child !== undefined && performance.now() < untilMs) await sleep(POLL_MS);
+    this.log.flush();
+    this.log.isMuted = false;
   }
 
   /** Kills it and its children. */
@@ -390,9 +414,10 @@ export class ServerProcess {
   }
 
   private options() {
-    const { kind, folder } = this.setup;
+    const { kind, folder, coverage } = this.setup;
     const env: NodeJS.ProcessEnv = { ...process.env, PATH: PATHS, ...this.environment };
     for (const [name, text] of Object.entries(kind.environment)) env[name] = this.fill(text);
+    if (coverage) Object.assign(env, { GOCOVERDIR: coverage.path });
     env[WORK_FOLDER_VARIABLE] = dirname(folder);
     return { env, cwd: folder, detached: true, ...this.account };
   }

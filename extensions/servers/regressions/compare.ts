@@ -11,7 +11,7 @@ import { withKnownDefect } from '../../../checker/contract/known-defects.ts';
 import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import type { ComparedBuilds } from '../../../reports/model/base-comparison.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
-import { describeLabel } from '../../../reports/wording/base-answer.ts';
+import { type CoverageFacts, describeLabel } from '../../../reports/wording/base-answer.ts';
 import { harmsData } from '../../../rules/harm.ts';
 import type { Label } from '../../../rules/label.ts';
 import type { Violation } from '../../../rules/violation.ts';
@@ -20,6 +20,8 @@ import { Interrupted } from '../../../runner/phases/interrupted.ts';
 import type { CompareRequest, CompareWithBase } from '../../../runner/run/open-run.ts';
 import { isCutOff } from '../../../runner/run/time-limit.ts';
 import { entryOf } from '../../../runner/signatures/entry.ts';
+import { coverageOfChange } from '../change/change-coverage.ts';
+import type { CoverageFolder } from '../process/coverage-folder.ts';
 import { Announcer } from './announcer.ts';
 import { type LabelledFinding, labelByScripts } from './by-script.ts';
 import { labelBySeed } from './by-seed.ts';
@@ -40,9 +42,13 @@ const MANY_STATEMENTS = 4;
 /** A repeated search goes on for this long after the time at which the run had its findings. */
 const SEARCH_MARGIN_US = 30 * SECOND_US;
 
+/** Go may first have to build its tool. */
+const COVERAGE_MS = { usual: 120_000, hurried: 5000 };
+
 interface ComparedInput extends Pick<PhasesInput, 'server' | 'version'> {
   readonly builds: ComparedBuilds;
   readonly jobs: number;
+  readonly coverage: CoverageFolder | undefined;
 }
 
 export function comparerOf(input: ComparedInput, samples: SearchSamples): CompareWithBase {
@@ -55,6 +61,8 @@ class Comparison {
   private readonly violations: readonly Violation[];
   private readonly workloadUs: number;
   private statements = 0;
+  private coveredLaunches = 0;
+  private covered: CoverageFacts = {};
   /** The labels so far of what is not decided, which stand if the time ends. */
   private readonly open = new Map<string, Label>();
   private readonly announcer = new Announcer(
@@ -80,9 +88,10 @@ class Comparison {
   async run(): Promise<PhasesResult> {
     const { request } = this;
     const hasWork = this.violations.length + this.samples.healthyStatements.length > 0;
-    if (!hasWork) return this.labelled();
-    this.announcer.announce();
+    if (hasWork) this.announcer.announce();
     await this.announcer.flush();
+    await this.readCoverage();
+    if (!hasWork) return this.labelled();
     let failure: string | undefined;
     try {
       if (!request.stopping()) await this.repeatScripts();
@@ -95,8 +104,24 @@ class Comparison {
     const isInterrupted = request.stopping() && !isCutOff(request.timeLimit);
     if (failure === undefined && !isInterrupted) this.labelTheRest();
     await this.announcer.flush();
+    await this.readCoverage();
     if (!isInterrupted) return this.labelled(failure);
     return { ...this.labelled('the comparison with the base was interrupted'), interrupted: true };
+  }
+
+  /** After the workload, and again after the comparison. A failure keeps the earlier figures. */
+  private async readCoverage(): Promise<void> {
+    const { builds, coverage } = this.input;
+    if (coverage === undefined) return;
+    const limitMs = this.request.stopping() ? COVERAGE_MS.hurried : COVERAGE_MS.usual;
+    const { cutOffMs = Infinity } = this.request.timeLimit ?? {};
+    const leftMs = Math.max(COVERAGE_MS.hurried, cutOffMs - performance.now());
+    const facts = await coverageOfChange(builds, coverage, Math.min(limitMs, leftMs));
+    const { coverage: earlier, diff } = this.covered;
+    const lostProcesses = (earlier?.lostProcesses ?? 0) + coverage.launches - this.coveredLaunches;
+    this.coveredLaunches = coverage.launches;
+    const isKept = facts.coverage === undefined && earlier && diff;
+    this.covered = isKept ? { coverage: { ...earlier, lostProcesses }, diff } : facts;
   }
 
   /** What the time limit has left open is unconfirmed. */
@@ -122,6 +147,7 @@ class Comparison {
     const { labels, statements } = this;
     const facts = {
       ...this.input.builds,
+      ...this.covered,
       statements,
       ...(incomplete && { incomplete }),
     };
@@ -142,19 +168,25 @@ class Comparison {
     );
     // The comparison has as many servers as the search had, and at least one of each build.
     const count = Math.max(1, Math.floor(this.input.jobs / 2));
-    await usingPairs(count, request.options, request, async (pairs) => {
-      const untilUs = clock.untilUs - (1 - DEGRADATION_SHARE) * timeUs;
-      const added = await this.searchBoth(pairs, { ...clock, untilUs });
-      const all = withOneDegradationPerOperator(
-        [...due, ...added].map((one) => [one, ...samples.furtherScripts(one)]),
-      );
-      if (all.length > 0) request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
-      const work = { ...clock, pairs, labelled: (one: LabelledFinding) => this.take(one) };
-      for (const begun of await labelByScripts(all, work)) {
-        if (begun.label.name === 'regression') this.take(begun);
-        else this.open.set(begun.name, begun.label);
-      }
-    });
+    await usingPairs(
+      count,
+      request.options,
+      { ...request, coverage: this.input.coverage },
+      async (pairs) => {
+        const untilUs = clock.untilUs - (1 - DEGRADATION_SHARE) * timeUs;
+        const added = await this.searchBoth(pairs, { ...clock, untilUs });
+        const all = withOneDegradationPerOperator(
+          [...due, ...added].map((one) => [one, ...samples.furtherScripts(one)]),
+        );
+        if (all.length > 0)
+          request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
+        const work = { ...clock, pairs, labelled: (one: LabelledFinding) => this.take(one) };
+        for (const begun of await labelByScripts(all, work)) {
+          if (begun.label.name === 'regression') this.take(begun);
+          else this.open.set(begun.name, begun.label);
+        }
+      },
+    );
   }
 
   /** Resolves to the findings that the run did not have. */

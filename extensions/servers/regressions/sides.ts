@@ -75,10 +75,13 @@ export function usingPairs<T>(
 ): Promise<T> {
   if (count === 0) return work([]);
   const where = forScripts(options);
-  return FindingRepeater.using(where, quietly(control), (build) =>
-    FindingRepeater.using(onBase(where), quietly(control), (base) =>
-      usingPairs(count - 1, options, control, (others) => work([{ build, base }, ...others])),
-    ),
+  return FindingRepeater.using(
+    where,
+    { ...quietly(control), coverage: control.coverage },
+    (build) =>
+      FindingRepeater.using(onBase(where), quietly(control), (base) =>
+        usingPairs(count - 1, options, control, (others) => work([{ build, base }, ...others])),
+      ),
   );
 }
 

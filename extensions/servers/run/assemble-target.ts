@@ -49,7 +49,10 @@ export async function assembleTarget(
   requested: RunOptions,
   observer: Observer,
   kind?: CaseKind,
-  { isUnattended = false, ...opening }: Pick<WorldRequest, 'isUnattended' | 'out' | 'keeper'> = {},
+  {
+    isUnattended = false,
+    ...opening
+  }: Pick<WorldRequest, 'isUnattended' | 'out' | 'keeper' | 'coverage'> = {},
 ): Promise<RealInput> {
   // A mistake in the case's options is reported before any server is started.
   const { checksTable, onEmbeddedStore } = capabilitiesOf(caseFor(requested, kind).name);

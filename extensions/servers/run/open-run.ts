@@ -23,6 +23,7 @@ import { execute } from '../../../runner/run/open-run.ts';
 import { removeOwn } from '../../../runner/store/claim/own-files.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
+import { CoverageFolder } from '../process/coverage-folder.ts';
 import { buildsOf, checkBase, comparerOf, SearchSamples } from '../regressions/index.ts';
 import { ClusterKeeper } from '../start/processes/cluster-keeper.ts';
 import { assembleTarget, type RealInput } from './assemble-target.ts';
@@ -41,9 +42,11 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
     // A soak has checked its base before its first seed.
     if (!isUnattended) await checkBase(options, { say: (text) => observer.say(text), stopping });
     const builds = options.base === undefined || isRepetition ? undefined : buildsOf(options);
+    // The servers of a soak outlive its seeds.
+    const coverage = builds && !isUnattended ? new CoverageFolder() : undefined;
     const samples = new SearchSamples();
     const open = (): Promise<RealInput> =>
-      assembleTarget(options, observer, kind, { isUnattended, out, keeper });
+      assembleTarget(options, observer, kind, { isUnattended, out, keeper, coverage });
     const assembled = await open().catch(async (error: unknown) => {
       // A kept cluster may crash while this run connects to it.
       if (await keeper?.close()) return open();
@@ -60,9 +63,9 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
     const opened = { input, options: input.options, execute: executeRun };
     if (builds === undefined) return { ...opened, explain: explainByScripts };
     const jobs = 1 + (input.furtherServers?.length ?? 0);
-    const label = comparerOf({ ...input, builds, jobs }, samples);
+    const label = comparerOf({ ...input, builds, jobs, coverage }, samples);
     const compare: CompareWithBase = async (...run) =>
-      withoutUnneededData(await label(...run), folder);
+      withoutUnneededData(await label(...run).finally(() => coverage?.remove()), folder);
     // A reduced script may show an inherited defect with the same signature instead.
     return { ...opened, explain: async () => undefined, compare };
   };

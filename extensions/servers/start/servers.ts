@@ -13,6 +13,7 @@ import type { Diagnosis } from '../fault/diagnosis.ts';
 import type { ServerPoints } from '../fault/failpoints/server-points.ts';
 import type { ServerLog } from '../logs/server-log.ts';
 import type { ServerHistory } from '../logs/unplanned-exits.ts';
+import type { CoverageFolder } from '../process/coverage-folder.ts';
 import type { ServerProcess } from '../process/server-process.ts';
 import type { ClusterKeeper } from './processes/cluster-keeper.ts';
 
@@ -33,6 +34,8 @@ export interface Opening {
   readonly keeper?: ClusterKeeper | undefined;
   /** Starts so many copies of a file's only server, for the jobs of a search; absent: 1. */
   readonly jobs?: number;
+  /** Where the TiDB servers that are started leave their coverage. */
+  readonly coverage?: CoverageFolder | undefined;
   /** Added to the message of a failed start. */
   readonly startAdvice?: string | undefined;
   say(text: string): void;

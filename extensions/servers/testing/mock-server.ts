@@ -53,9 +53,10 @@ function repaired({ peers = [] }: PdRegion): Partial<PdRegion> {
 }
 
 const RELEASE = 'v8.5.5';
+const { MOCK_COMMIT = 'None', MOCK_COVERAGE, GOCOVERDIR } = process.env;
 
 if (flags.includes('--version') || flags.includes('-V')) {
-  process.stdout.write(`Release Version: ${RELEASE}\n`);
+  process.stdout.write(`Release Version: ${RELEASE}\nGit Commit Hash: ${MOCK_COMMIT}\n`);
 } else {
   const config = readFileSync(flag('--config') as string, 'utf8');
   const [problem] = configProblems(String(component), RELEASE, config);
@@ -87,6 +88,14 @@ if (flags.includes('--version') || flags.includes('-V')) {
       response.end(recorded(`metrics-${scrapes++ === 0 ? 1 : 2}.txt`));
     else response.end(JSON.stringify(respond(String(request.method), path, body)));
   }).listen(Number(address.split(':').at(-1)), '127.0.0.1');
+  // As in a Go program, only an exit by itself saves the counters. They are a profile here.
+  if (MOCK_COVERAGE && GOCOVERDIR) {
+    appendFileSync(`${GOCOVERDIR}/covmeta.1`, '');
+    process.on('SIGTERM', () => {
+      appendFileSync(`${GOCOVERDIR}/covcounters.1.${process.pid}`, `${MOCK_COVERAGE}\n`);
+      process.exit(0);
+    });
+  }
   const { GO_FAILPOINTS_HTTP } = process.env;
   if (GO_FAILPOINTS_HTTP) serveFailpoints(GO_FAILPOINTS_HTTP);
   const socket = flags.includes('--initialize-secure') ? flag('--socket') : undefined;

@@ -14,6 +14,7 @@ import { CopyableCommand } from '../parts/copyable-command.tsx';
 import type { Tab } from '../parts/tabs.ts';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { ZoomButtons } from '../time/zoom-buttons.tsx';
+import { Change } from './change.tsx';
 import { Checks } from './checks.tsx';
 import { Details } from './details.tsx';
 import { Errors } from './errors.tsx';
@@ -47,6 +48,11 @@ export function tabsOf(run: Run): (Tab | false)[] {
       label: 'Findings',
       sections: findings.map(({ name }) => name),
       draw: () => <Findings {...run} />,
+    },
+    (report.change?.length ?? 0) > 0 && {
+      id: 'change',
+      label: 'Change',
+      draw: () => <Change {...run} />,
     },
     {
       id: 'timeline',

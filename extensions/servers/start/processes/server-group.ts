@@ -13,6 +13,7 @@ import {
   serversIn,
   targetKindOf,
 } from '../../process/cluster-file.ts';
+import type { CoverageFolder } from '../../process/coverage-folder.ts';
 import { Guard } from '../../process/guard.ts';
 import { Login } from '../../process/login.ts';
 import { createWorkFolder } from '../../process/orphans.ts';
@@ -24,6 +25,8 @@ import {
 } from '../../process/reserve-ports.ts';
 import { ServerProcess } from '../../process/server-process.ts';
 
+/** Somebody may be waiting for the result. */
+const LAST_COVERAGE_MS = 5000;
 const START_TIMEOUT_US = 60_000_000;
 /** A server responds before its group has a leader again. */
 const ELECTION_MS = 20_000;
@@ -48,11 +51,12 @@ export class ServerGroup {
   private readonly reservations: ReservedPorts[];
   /** The placeholders that all servers have in common. */
   private readonly shared: ReadonlyMap<string, string>;
-  private isHalted = false;
+  private halting: Promise<void> | undefined = undefined;
 
   private constructor(
     readonly file: ClusterFile,
     reserved: ReservedPorts,
+    private readonly coverage: CoverageFolder | undefined,
   ) {
     this.reservations = [reserved];
     this.login = new Login(file.user);
@@ -71,10 +75,10 @@ export class ServerGroup {
     this.network = file.proxy ? new ServerNetwork() : undefined;
   }
 
-  static async of(file: ClusterFile): Promise<ServerGroup> {
+  static async of(file: ClusterFile, coverage?: CoverageFolder): Promise<ServerGroup> {
     if (file.proxy && process.platform !== 'linux')
       throw new UsageError('--target: the proxy works only on Linux: remove "proxy" from the file');
-    return new ServerGroup(file, await reservePorts(portNames(file).length));
+    return new ServerGroup(file, await reservePorts(portNames(file).length), coverage);
   }
 
   named(wanted: string): ServerProcess | undefined {
@@ -105,14 +109,20 @@ export class ServerGroup {
     const reserved = await reservePorts(this.kindNamed(kind).ports.length);
     this.reservations.push(reserved);
     const server = this.create(kind, reserved.ports);
-    if (this.isHalted) server.retire();
+    if (this.halting) server.retire();
     else await this.prepare(server);
     return server;
   }
 
   /** Ends the processes, and keeps their data. */
-  async halt(): Promise<void> {
-    this.isHalted = true;
+  halt(): Promise<void> {
+    this.halting ??= this.endAll();
+    return this.halting;
+  }
+
+  private async endAll(): Promise<void> {
+    for (const server of this.servers) server.probe.stop();
+    await Promise.all(this.servers.map((server) => server.saveCoverage(LAST_COVERAGE_MS)));
     for (const server of this.servers) server.retire();
     await Promise.all(this.servers.map((server) => server.untilExited()));
     await this.network?.close();
@@ -143,6 +153,7 @@ export class ServerGroup {
       port: ports[Math.max(0, sql)] as number,
       login: sql < 0 ? undefined : this.login,
       guard,
+      coverage: kindName === 'tidb' ? this.coverage : undefined,
       component: targetKindOf(kindName),
       startTimeoutMs: (file['start-timeout'] ?? START_TIMEOUT_US) / 1000,
       hadOutageSince: (ms) => this.hadOutageSince(ms, name, NEEDS[targetKindOf(kindName)]),

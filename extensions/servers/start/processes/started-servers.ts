@@ -77,7 +77,10 @@ export class StartedServers implements Servers {
     const { say, stopping = () => false, jobs = 1 } = opening;
     const killed = killOrphans();
     if (killed > 0) say(`killed ${killed} servers that an earlier run left running`);
-    const all = new StartedServers(await ServerGroup.of(withCopies(file, jobs)), jobs > 1);
+    const all = new StartedServers(
+      await ServerGroup.of(withCopies(file, jobs), opening.coverage),
+      jobs > 1,
+    );
     const over = new AbortController();
     try {
       await Promise.race([all.setUp(opening, over.signal), interruption(stopping, over.signal)]);
