@@ -11,6 +11,7 @@ import type { Op } from '../../checker/history.ts';
 import { shortened } from '../../reports/drawing/operations/excerpt.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
 import { withPage } from '../../testing/programs/browser.ts';
+import { cpuClockOf } from './page-cpu.ts';
 
 const OPERATIONS = 100_000;
 const ROUNDS = 5;
@@ -49,11 +50,17 @@ await withPage(async (page) => {
   await page.locator('input[type=file]').setInputFiles(file);
   await page.getByText(/operations from \d+ files?:/).waitFor({ timeout: 300_000 });
   process.stdout.write(`${await page.locator('#operations-found').textContent()}\n`);
-  const times = SEARCHES.map((): number[] => []);
+  const cpuClock = await cpuClockOf(page);
+  const searches = SEARCHES.map((words) => ({ words, wall: [] as number[], cpu: [] as number[] }));
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [at, search] of SEARCHES.entries())
-      times[at]?.push(await page.evaluate<number>(timeOf(search)));
+    for (const { words, wall, cpu } of searches) {
+      const before = await cpuClock();
+      wall.push(await page.evaluate<number>(timeOf(words)));
+      cpu.push((await cpuClock()) - before);
+    }
   }
-  for (const [at, search] of SEARCHES.entries())
-    process.stdout.write(`${search}: ${Math.round(median(times[at] ?? []))} ms\n`);
+  for (const { words, wall, cpu } of searches) {
+    const times = `${Math.round(median(wall))} ms, with ${Math.round(median(cpu))} ms of CPU`;
+    process.stdout.write(`${words}: ${times}\n`);
+  }
 });

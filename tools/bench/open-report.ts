@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { median } from 'simple-statistics';
 import { startBrowser } from '../../testing/programs/browser.ts';
+import { cpuClockOf } from './page-cpu.ts';
 
 const ROUNDS = 9;
 
@@ -24,17 +25,13 @@ const WHEN_DRAWN = `window.drawn = new Promise((resolve) => {
 async function open(browser: Browser, path: string): Promise<{ wallMs: number; cpuMs: number }> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
   const page = await context.newPage();
-  const devTools = await context.newCDPSession(page);
-  await devTools.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const cpuClock = await cpuClockOf(page);
   await page.addInitScript(WHEN_DRAWN);
   await page.goto(pathToFileURL(path).href);
   const wallMs = await page.evaluate<number>('window.drawn');
-  const { metrics } = await devTools.send('Performance.getMetrics');
+  const cpuMs = await cpuClock();
   await context.close();
-  return {
-    wallMs,
-    cpuMs: 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? NaN),
-  };
+  return { wallMs, cpuMs };
 }
 
 const paths = process.argv.slice(2);
