@@ -10,6 +10,7 @@ import type { RunRecord } from '../../runner/store/read/record.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { IN_WORKLOAD } from '../../testing/commands/progress.ts';
 import { MANY_ROWS } from './supervised-run.ts';
 
 const CALM = ['--no-config', '--preset', 'hot', '--nemesis', 'none', '--seed', '7', '--quiet'];
@@ -148,7 +149,7 @@ test('Ctrl-C keeps the verdict of a large run even if signals kill, as on Window
   const args = [preload, PROGRAM, 'run', 'ledger', ...flags, '--json'];
   const running = execa(process.execPath, args, { cwd: folder, reject: false });
   for await (const line of running.iterable({ from: 'stderr' })) {
-    if (line.startsWith('safety') && !running.killed) running.kill('SIGINT');
+    if (IN_WORKLOAD.test(line) && !running.killed) running.kill('SIGINT');
   }
   expect(JSON.parse((await running).stdout)).toMatchObject({ endedEarly: { reason: 'interrupt' } });
 });

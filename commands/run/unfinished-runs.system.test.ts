@@ -9,6 +9,7 @@ import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { counterCase, newProject } from '../../testing/commands/own-case.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { VIOLATION } from '../../testing/commands/progress.ts';
 
 const PANICKING = ['ledger', '--accounts=50', '--tidb-version=v6.5.0', '--quota-probe=on'];
 const LOSING = ['bank', '--read-lock=none'];
@@ -51,7 +52,7 @@ test.each([PANICKING, LOSING])(
   async (...flags) => {
     const project = newProject();
     const run = start(project, 'run', ...flags, ...ENDLESS);
-    run.stderr.on('data', (text) => String(text).includes('violated') && run.kill('SIGKILL'));
+    run.stderr.on('data', (text) => VIOLATION.test(String(text)) && run.kill('SIGKILL'));
     await run;
     expect((await wavetankIn(project, 'report', '--no-open')).stderr).toMatch(/killed.* invalid/);
     const shrink = start(project, 'shrink', '--jobs=1', '--budget=2m');

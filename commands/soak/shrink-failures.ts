@@ -9,6 +9,8 @@ import { shrink } from '../shrink/shrink.ts';
 
 /** Wall time per failure. */
 const BUDGET_MS = 60_000;
+/** A log must not be silent for a minute. */
+const REMINDER_MS = 40_000;
 /** No more than this many are shrunk, and none after the time of that many. */
 const FAILURES_MAX = 10;
 
@@ -42,11 +44,14 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<Map<strin
     }
     say(`shrinking seed ${seed} (${oneLine(check)}) for at most ${BUDGET_MS / 1000} s`);
     const limits = { budgetMs: BUDGET_MS, jobs, stop };
+    const reminder = setInterval(() => say(`still shrinking seed ${seed}`), REMINDER_MS);
     try {
       await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, warn: say });
     } catch (error) {
       say(`seed ${seed} was not shrunk: ${messageOf(error)}`);
       reasons.set(signature, messageOf(error));
+    } finally {
+      clearInterval(reminder);
     }
   }
   return reasons;

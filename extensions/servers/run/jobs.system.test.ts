@@ -5,6 +5,7 @@ import { EXECUTION } from '../../../checker/contract/execution.ts';
 import { readHistory } from '../../../runner/store/history-files.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
+import { IN_WORKLOAD } from '../../../testing/commands/progress.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 import { RATE, searchFigures } from '../bench/search-figures.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
@@ -15,7 +16,7 @@ const SEARCH = ['memory', '--jobs=2', '--search=basic'];
 test('two jobs search two servers for one result, and Ctrl-C leaves neither behind', async () => {
   const machine = new LocalMachine('mock');
   const run = machine.run(...SEARCH, '--for=10m');
-  await expect.poll(run.stderr, POLLING).toMatch(/^safety/m);
+  await expect.poll(run.stderr, POLLING).toMatch(IN_WORKLOAD);
   expect(machine.pidsOf('tidb-0')).not.toEqual([]);
   expect(machine.pidsOf('tidb-1')).not.toEqual([]);
   run.kill('SIGINT');

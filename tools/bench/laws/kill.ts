@@ -1,4 +1,5 @@
 /** Kills tonight's run at a random moment, and compares what its history shows with its replay. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,6 +7,7 @@ import { execa } from 'execa';
 import type { CheckReport } from '../../../commands/check/check-command.ts';
 import { RunFolder, runsIn } from '../../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../../runner/store/run-status.ts';
+import { VIOLATION } from '../../../testing/commands/progress.ts';
 import type { Findings } from './findings.ts';
 import type { Project } from './project.ts';
 
@@ -43,6 +45,6 @@ export async function tryKill(project: Project, findings: Findings): Promise<voi
   const convicts = checked === 'invalid' && !isViolated;
   findings.require(4, !convicts, `the history of ${run} is invalid, and its replay ${verdict}`);
   const rules = (summary?.violations ?? []).map(({ rule }) => rule).join(' ');
-  const isLost = /^✗ .* at \d+:\d\d:/m.test(stderr) && verdict !== 'invalid';
+  const isLost = VIOLATION.test(stderr) && verdict !== 'invalid';
   findings.require(2, !isLost, `${run} had printed a violation, and now has only ${rules}`);
 }

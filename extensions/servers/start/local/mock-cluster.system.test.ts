@@ -8,6 +8,7 @@ import { RunFolder } from '../../../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../../../runner/store/run-status.ts';
 import { wavetankIn } from '../../../../testing/commands/command-line.ts';
 import { PROGRAM } from '../../../../testing/commands/program.ts';
+import { IN_WORKLOAD, VIOLATION } from '../../../../testing/commands/progress.ts';
 import { systemProgram } from '../../../../testing/programs/system-package.ts';
 import { readResultsLog } from '../../../../testing/samples/sample-soak.ts';
 import { readClusterFile, serversIn } from '../../process/cluster-file.ts';
@@ -159,7 +160,9 @@ test("the ledger's load is measured, printed and saved, except for what a flag g
 test('an unplanned kill makes the run invalid, names the server, and keeps the data', async () => {
   const machine = new LocalMachine('mock');
   const run = machine.run(...BANK, '--run-time=5m', '--nemesis=shuffle-leader-scheduler');
-  await expect.poll(run.stderr, POLLING).toMatch(/^(?:setup|safety)/m);
+  await expect
+    .poll(run.stderr, POLLING)
+    .toMatch(new RegExp(` loading$|${IN_WORKLOAD.source}`, 'm'));
   for (const pid of machine.pidsOf('tikv-1')) process.kill(pid, 'SIGKILL');
   await expect.poll(() => machine.pidsOf('tikv-1'), POLLING).toEqual([]);
   run.kill('SIGINT');
@@ -183,9 +186,9 @@ test('replay gives a killed ledger the verdict of its history, and its findings'
   const load = ['--accounts=50', '--concurrency=2', '--transfers-per-second=10'];
   const calm = ['--nemesis=none', '--quota-probe=off', '--run-time=5m'];
   const run = machine.run('ledger', ...NODES, ...load, ...calm);
-  await expect.poll(run.stderr, POLLING).toMatch(/^safety/m);
+  await expect.poll(run.stderr, POLLING).toMatch(IN_WORKLOAD);
   for (const pid of machine.pidsOf('tikv-1')) process.kill(pid, 'SIGKILL');
-  await expect.poll(run.stderr, POLLING).toContain('violated');
+  await expect.poll(run.stderr, POLLING).toMatch(VIOLATION);
   run.kill('SIGKILL');
   await run.ended;
   const replayed = await wavetankIn(machine.folder, 'replay', '--json');
