@@ -42,7 +42,7 @@ const RUN_ARGUMENT =
 export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
   run: {
     summary: 'run a case under faults, and check it',
-    common: ['run-time', 'for', 'seed', 'nemesis', 'tidb-version', 'bug', 'target', 'verbose'],
+    common: ['run-time', 'for', 'seed', 'nemesis', 'tidb-version', 'scenario', 'bug', 'target'],
     examples: [
       'run ledger --for 2h',
       'run ledger --ledger-age 5h --run-time 10m',
@@ -54,19 +54,20 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     readsSettings: true,
   },
   soak: {
-    summary: 'run many seeds, each with its own cluster and faults',
+    summary: 'run many seeds of each scenario, or of one case',
     common: [
+      'scenario',
       'for',
       'seeds',
       'until-failure',
       'run-time',
       'jobs',
       'max-unknown',
-      'known-panic',
       'resume',
     ],
     examples: [
       'soak --for 10m',
+      'soak --scenario long-ledger,all-cases',
       'soak ledger --run-time 6h --for 8h',
       'soak --resume last',
       'soak merge shard-1 shard-2',

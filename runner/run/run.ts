@@ -31,7 +31,7 @@ import type { TimeLimit } from './time-limit.ts';
  *                                                         └─▶ history, logs, as they come
  * ```
  *
- * 1. `settings.ts` is the table of all settings; the flags and `config.ts` are derived from it.
+ * 1. `settings.ts` is the table of all settings; the flags and the keys of the file are derived from it.
  * 2. `options.ts` resolves every default: equal options give equal runs.
  * 3. `assemble.ts` builds a cluster, a case and a plan from them, `run-phases.ts` runs the phases,
  *    and `inject.ts` executes the plan. Nothing up to here uses files or wall time.

@@ -1,5 +1,6 @@
 /** The cost and the fidelity of `--ledger-age`, and of the run of `npm start`. */
-import { mkdtempSync, rmSync } from 'node:fs';
+
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -9,17 +10,21 @@ import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { isVerification, LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { isBreach } from '../../checker/quota/pressure-record.ts';
+import { packageRoot } from '../../package-root.ts';
 import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
+import { selectScenarios } from '../../runner/scenarios/combinations.ts';
+import { parseConfig } from '../../runner/scenarios/config.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
-import { type Settings, settingsFrom } from '../../runner/settings/settings.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { startArguments } from '../build/start-script.ts';
 import type { Figures } from './figures.ts';
 import { cpuSeconds } from './long-run.ts';
 
+const CONFIG = join(packageRoot(), 'harness.config.yaml');
 const HOUR_US = 3600 * SECOND_US;
 const FIRST_SEED = 98_090_001;
 const SEEDS = 20;
@@ -34,7 +39,7 @@ const USAGE_HOOK = `--import=data:text/javascript,${encodeURIComponent(`
 export async function startCost(program: string): Promise<Figures> {
   const { BASELINE = program } = process.env;
   return {
-    ...(await usageOf('npm start', program, startArguments())),
+    ...(await usageOf('npm start', program, `${startArguments()} --config=${CONFIG}`)),
     ...(await usageOf('default hour', BASELINE, 'run ledger')),
     ...(await usageOf('hour 30', program, 'run ledger --ledger-age 30h --run-time 10m')),
   };
@@ -56,10 +61,9 @@ async function usageOf(name: string, program: string, words: string): Promise<Fi
 
 /** In how many seeds the run of `npm start` shows each part of its story. */
 export async function startSeeds(): Promise<Figures> {
-  const settings = settingsFrom(({ flag, scalar }) => {
-    const [, value] = new RegExp(`--${flag} (\\S+)`).exec(startArguments()) ?? [];
-    return value && scalar.parse(value);
-  });
+  const config = parseConfig(CONFIG, readFileSync(CONFIG, 'utf8'));
+  const [scenario] = selectScenarios(config, /--scenario (\S+)/.exec(startArguments())?.[1]);
+  const settings = scenario?.settings;
   const figures: Record<string, number> = {};
   for (let i = 0; i < SEEDS; i++) {
     const seeded = { ...settings, seed: String(FIRST_SEED + i) };

@@ -29,6 +29,7 @@ import { largeSoak } from './large-soak.ts';
 import { tryLaws } from './laws/index.ts';
 import { localRun } from './local-run.ts';
 import { longRun, TIPOCKET_ONLY } from './long-run.ts';
+import { manyScenarios } from './many-scenarios.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
 import { checkingCost } from './timestamp-cost.ts';
 
@@ -75,6 +76,7 @@ export const SCENARIOS = {
   'long-3h-tipocket': () => longRun(3, TIPOCKET_ONLY),
   'long-30h-tipocket': () => longRun(30, TIPOCKET_ONLY),
   'long-100h': () => longRun(100),
+  'long-scenarios': () => manyScenarios(builtFile('cli.js')),
   'long-start': () => startCost(builtFile('cli.js')),
   'long-start-seeds': startSeeds,
   'long-aged-3h': loadedAgainstGrown,

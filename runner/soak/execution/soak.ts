@@ -1,10 +1,3 @@
-/**
- * A *soak* runs many seeds, each with its own generated settings and faults (`generate-run.ts`).
- * The ranges from which those are generated are the *swarm*, as in swarm testing (`swarm.ts`). The
- * result of each seed is appended to a log (`results-log.ts`), so that an interrupted soak can
- * resume and its report can be composed again (`soak-report.ts`).
- */
-
 import { setMaxListeners } from 'node:events';
 import { sum } from 'simple-statistics';
 import { counted } from '../../../base/counted.ts';
@@ -39,7 +32,8 @@ import { runSchedule } from './schedule.ts';
 import type { SoakProgress } from './soak-progress.ts';
 
 /**
- * A soak runs many seeds, each with its own configuration, in worker processes.
+ * A soak runs many seeds in worker processes, each with its own generated settings and faults
+ * (`generate-run.ts`). The ranges from which those are generated are the *swarm* (`swarm.ts`).
  *
  * ```
  *   batches.ts ──▶ schedule.ts ──▶ run-seed.ts, one per worker ──▶ one line in the results log

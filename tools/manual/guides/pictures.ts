@@ -17,7 +17,8 @@ interface Picture {
 const WIDTH = 1280;
 
 const PICTURES: readonly Picture[] = [
-  { file: 'ledger.webp', command: /--ledger-age .* --seed 1$/, height: 800 },
+  { file: 'ledger.webp', command: /small-ledger --seed 1$/, height: 800 },
+  { file: 'scenarios.webp', command: /^npx wavetank soak$/, height: 720 },
   { file: 'comparison.webp', command: /wavetank report \$\(/, height: 760 },
   { file: 'soak.webp', command: /soak bank .*--bug/, height: 680 },
   { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },

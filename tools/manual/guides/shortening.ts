@@ -27,10 +27,9 @@ const WALL_TIME: Replacements = [
 const LONG_WORK: Replacements = [
   [/(--target.*)--run-time \d+m/s, '$1--run-time 3s'],
   // The table is loaded instead of grown.
-  [/--ledger-age \S+ --run-time (\d+m)/, '--ledger-age $1 --run-time 2s'],
+  [/--scenario small-ledger/, '$& --ledger-age 15m --run-time 2s'],
   // The two runs have been shortened, so only the first line of their comparison is the same.
   [/wavetank report(?= \$\()/, '$& --no-open'],
-  // Like the hundred seeds, this one meets the known panic, which the first line then states.
   [/--seeds 1\.\.100\b/, '--seeds 7'],
   // The first time, the failure is not shrunk. The second time, one seed passes.
   [
