@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { formatCommand } from '../../base/format-command.ts';
 import { ALL_CASES } from '../../cases/index.ts';
 import { loadExtension } from '../../extensions.ts';
-import { describeScenarios } from '../../reports/text/scenario-table.ts';
+import { describeScenarios } from '../../reports/wording/scenario-rows.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { defaultJobs } from '../../runner/soak/execution/batches.ts';

@@ -1,5 +1,5 @@
 import type { ScenarioResult } from '../model/scenario-result.ts';
-import { scenarioRows } from '../text/scenario-table.ts';
+import { scenarioRows } from '../wording/scenario-rows.ts';
 import { VERDICT_SIGN } from '../wording/wording.ts';
 import { markdown } from './github.ts';
 

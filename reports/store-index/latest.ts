@@ -8,7 +8,7 @@ import { harmsOfRun } from '../failures/of-run.ts';
 import { addHarms, worstFailureFirst } from '../failures/rank.ts';
 import type { FailureGroup, HarmSummary, ShownFailure } from '../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
-import { describeScenarios } from '../text/scenario-table.ts';
+import { describeScenarios } from '../wording/scenario-rows.ts';
 
 const WORST_FIRST: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 

@@ -1,71 +1,9 @@
-/** The scenarios of a soak in words and as a table, for the terminal, the page and CI. */
-import { count, counted } from '../../base/counted.ts';
-import type { VerdictKind } from '../../checker/checker.ts';
-import type { ScenarioResult, ScenarioTotals } from '../model/scenario-result.ts';
+/** The scenarios of a soak as a table for the terminal. */
+import type { ScenarioResult } from '../model/scenario-result.ts';
 import { painted, type TextOptions } from '../terminal/terminal.ts';
 import { wrap } from '../terminal/wrap.ts';
+import { scenarioRows } from '../wording/scenario-rows.ts';
 import { VERDICT_SIGN } from '../wording/wording.ts';
-
-/** `the scenario quotas`, or `6 scenarios`. */
-export function describeScenarios(names: readonly string[]): string {
-  return names.length === 1 ? `the scenario ${names[0]}` : counted(names.length, 'scenario');
-}
-
-export interface ScenarioRow {
-  readonly verdict: VerdictKind;
-  /** The name of a scenario, or the values of one of its combinations. */
-  readonly name: string;
-  readonly isCombination: boolean;
-  readonly seeds: string;
-  readonly operations: string;
-  readonly breaches: string;
-  /** Why it did not pass; empty if it did. */
-  readonly problem: string;
-}
-
-/**
- * A row for each scenario, and below it one for each combination of its matrix.
- *
- * @param isShown selects the combinations
- */
-export function scenarioRows(
-  scenarios: readonly ScenarioResult[],
-  isShown: (combination: ScenarioTotals) => boolean = () => true,
-): ScenarioRow[] {
-  return scenarios.flatMap((scenario) => {
-    const parts = scenario.combinations.filter(({ values }) => Object.keys(values).length > 0);
-    return [
-      rowOf(scenario.name, scenario, false),
-      ...parts.filter(isShown).map((one) => rowOf(describeValues(one.values), one, true)),
-    ];
-  });
-}
-
-/** `memory.quota 4MB, memory.oom-action log`. */
-export function describeValues(values: Readonly<Record<string, string>>): string {
-  return Object.entries(values)
-    .map((pair) => pair.join(' '))
-    .join(', ');
-}
-
-function rowOf(name: string, totals: ScenarioTotals, isCombination: boolean): ScenarioRow {
-  const { verdict, seeds, operations, cause } = totals;
-  return {
-    verdict,
-    name,
-    isCombination,
-    seeds: count(seeds),
-    operations: count(operations),
-    breaches: describeBreaches(totals),
-    problem: verdict === 'valid' ? '' : cause,
-  };
-}
-
-function describeBreaches({ breaches: { total, ...outcomes } }: ScenarioTotals): string {
-  const some = Object.entries(outcomes).filter(([, times]) => times > 0);
-  const words = some.map(([outcome, times]) => `${count(times)} ${outcome}`).join(', ');
-  return words || (total === 0 ? 'none' : count(total));
-}
 
 const USUAL_COLUMNS = 80;
 const INDENT = '    ';

@@ -1,4 +1,5 @@
 /** Reads `harness.config.yaml`: the keys at its top, and its scenarios. */
+
 import { dirname, isAbsolute, join } from 'node:path';
 import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
@@ -15,6 +16,7 @@ import { defectName, timeProblemOf } from '../settings/seeded-defects.ts';
 import { SETTING_LIST, SETTINGS, type SettingName, settingsFrom } from '../settings/settings.ts';
 import { unknownName } from '../settings/suggest.ts';
 import { parsePlan, type WrittenPlan } from '../settings/written-plan.ts';
+import { statesDefaults } from '../store/read/configuration.ts';
 import { type BlockValue, CONFIG_SCHEMA, SCENARIO_KEYS, suggestKey } from './config-schema.ts';
 import { mergeLists } from './merge-lists.ts';
 import {
@@ -32,9 +34,6 @@ interface Block {
   locate(path: readonly PropertyKey[], message: string): string;
 }
 
-/** Up to 0.9.0, `init` wrote the defaults into the file, below a comment that says so. */
-const STATES_DEFAULTS = /^#.*\bstates its default\b/m;
-
 /** A failed run prints `expected-findings` with its key, which users append night after night. */
 function readConfigYaml(file: string, text: string): CheckedYaml<BlockValue> {
   const [key] = SETTINGS.expectedFindings.key;
@@ -51,7 +50,7 @@ export function parseConfig(file: string, text: string): FileSettings {
   return {
     ...keys,
     ...(scenarios.length > 0 && { scenarios }),
-    ...(STATES_DEFAULTS.test(text) && { statesDefaults: true }),
+    ...(statesDefaults(text) && { statesDefaults: true }),
   };
 }
 

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { ScenarioResult } from '../../model/scenario-result.ts';
 import type { SoakPageData } from '../../model/soak-page.ts';
-import { type ScenarioRow, scenarioRows } from '../../text/scenario-table.ts';
+import { type ScenarioRow, scenarioRows } from '../../wording/scenario-rows.ts';
 import { asSentence } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';

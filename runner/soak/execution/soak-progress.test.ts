@@ -145,3 +145,14 @@ describe('the progress of a soak', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 });
+
+test('scenarios have a time left only once those that run for a time have begun', () => {
+  const lines = printed(false, (progress) => {
+    progress.begin(new SoakSummary(), Number.POSITIVE_INFINITY, false);
+    fewSeeds(progress);
+    progress.endsIn(90_000);
+    vi.advanceTimersByTime(30_000);
+  });
+  expect(lines.at(0)).toMatch(/^2 seeds · time left unknown/);
+  expect(lines.at(-1)).toMatch(/^2 seeds · 1 min 00 s left/);
+});

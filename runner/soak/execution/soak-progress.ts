@@ -37,8 +37,14 @@ type EarlierSeeds = Pick<SoakSummary, 'outcomes' | 'unfinished'>;
 
 /** Shows the progress of a soak: redrawn lines on a terminal, plain lines elsewhere. */
 export interface SoakProgress {
-  /** `left` seeds will be run; `before` has the totals of earlier sessions. */
-  begin(before: EarlierSeeds, left: number): void;
+  /**
+   * @param before the totals of earlier sessions
+   * @param left the number of seeds that will be run; infinite if a scenario runs for a time
+   * @param areAlike whether the seeds that have finished predict the time of the others
+   */
+  begin(before: EarlierSeeds, left: number, areAlike?: boolean): void;
+  /** Gives a soak without `--for` the time that its remaining scenarios take. */
+  endsIn(ms: number): void;
   started(seed: string): void;
   /** Prints the first violation of a long seed at once. */
   reached(state: WatchedSeed): void;
@@ -53,6 +59,7 @@ export interface SoakProgress {
 /** Prints nothing. */
 export const SILENT_SOAK: SoakProgress = {
   begin() {},
+  endsIn() {},
   started() {},
   reached() {},
   ended() {},
@@ -84,6 +91,7 @@ class Lines implements SoakProgress {
   private readonly outcomes = new Map<SoakOutcome, number>();
   private startedMs = 0;
   private left = 0;
+  private areAlike = true;
   private finishedNow = 0;
   private readonly running = new Map<string, Watched>();
   /** Lines on the terminal that the next output replaces. */
@@ -98,20 +106,25 @@ class Lines implements SoakProgress {
   constructor(
     private readonly stream: ProgressStream,
     private readonly now: () => number,
-    private readonly forMs: number,
+    private forMs: number,
     private readonly hasBase: boolean,
   ) {
     this.terminal = stream.isTTY === true;
   }
 
-  begin(before: EarlierSeeds, left: number): void {
+  begin(before: EarlierSeeds, left: number, areAlike = true): void {
     this.startedMs = this.now();
+    this.areAlike = areAlike;
     this.left = left;
     for (const name of OUTCOMES) this.outcomes.set(name, before.outcomes[name]);
     // The valid seeds that were cut short are among those that are left.
     this.outcomes.set('valid', before.outcomes.valid - before.unfinished);
     this.timer = setInterval(() => this.show(), this.terminal ? TERMINAL_MS : PLAIN_MS);
     this.timer.unref();
+  }
+
+  endsIn(ms: number): void {
+    if (!Number.isFinite(this.forMs)) this.forMs = this.now() - this.startedMs + ms;
   }
 
   started(seed: string): void {
@@ -209,7 +222,8 @@ class Lines implements SoakProgress {
     const counts = OUTCOMES.map((name) => ({ name, n: this.outcomes.get(name) ?? 0 }));
     const done = counts.reduce((sum, { n }) => sum + n, 0);
     const all = done - this.finishedNow + this.left;
-    const isEndless = Number.isFinite(this.forMs) && all >= SEEDS_ENDLESS;
+    const isEndless =
+      !Number.isFinite(all) || (Number.isFinite(this.forMs) && all >= SEEDS_ENDLESS);
     const failed = counts.filter(({ name, n }) => name !== 'valid' && n > 0);
     return [
       isEndless ? counted(done, 'seed') : `${count(done)}/${counted(all, 'seed')}`,
@@ -225,7 +239,8 @@ class Lines implements SoakProgress {
     const elapsedMs = this.now() - this.startedMs;
     const byTimeMs = this.forMs - elapsedMs;
     const bySeedsMs = ((this.left - this.finishedNow) * elapsedMs) / this.finishedNow;
-    const leftMs = Math.min(byTimeMs, Number.isNaN(bySeedsMs) ? byTimeMs : bySeedsMs);
+    const leftMs =
+      this.areAlike && !Number.isNaN(bySeedsMs) ? Math.min(byTimeMs, bySeedsMs) : byTimeMs;
     if (!Number.isFinite(leftMs)) return 'time left unknown';
     return leftMs < 1000 ? 'finishing' : `${span(Math.round(leftMs / 1000) * 1e6)} left`;
   }

@@ -125,6 +125,8 @@ class Soak {
   /** Number of failed runs in this session, by signature. */
   private readonly savedRuns = new Map<string, number>();
   private readonly running = new Map<string, SeedInProgress>();
+  /** The wall time of the batches that run for a time, which come last. */
+  private timedMs = 0;
   /** The batches of which a seed has started in this session. */
   private readonly begun = new Set<Batch>();
   private summary: SoakSummary | undefined;
@@ -159,7 +161,13 @@ class Soak {
     const before = this.summarySoFar();
     if (before.verdicts.invalid > 0) this.noteFailure({ verdict: 'invalid' });
     const batches = batchesOf(this.request, log, before);
-    progress.begin(before, sum(batches.map(({ size }) => size)));
+    const sizes = batches.map(({ isTimed, size }) => (isTimed ? Number.POSITIVE_INFINITY : size));
+    progress.begin(
+      before,
+      sizes.reduce((all, size) => all + size, 0),
+      batches.length === 1,
+    );
+    this.timedMs = sum(batches.map(({ isTimed, forMs = 0 }) => (isTimed ? forMs : 0)));
     const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
     const scheduled = runSchedule({
       batches,
@@ -268,6 +276,7 @@ class Soak {
     const { progress, now } = this.request;
     const isFirst = !this.begun.has(batch);
     this.begun.add(batch);
+    if (batch.isTimed) progress.endsIn(this.timedMs);
     if (isFirst && batch.entry)
       progress.say(describeStart(batch.entry, batch.size, endsAtMs - now()));
     const running: SeedInProgress = {

@@ -2,7 +2,7 @@ import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import { ALL_CASES } from '../../../cases/index.ts';
 import { neverRan } from '../../../reports/summary/run-warnings.ts';
-import { describeScenarios } from '../../../reports/text/scenario-table.ts';
+import { describeScenarios } from '../../../reports/wording/scenario-rows.ts';
 import { withDefects } from '../../../reports/wording/target-name.ts';
 import { factor } from '../../../reports/wording/wording.ts';
 import { describeSeeds, isEndless } from '../folder/soak-seeds.ts';
