@@ -23,7 +23,7 @@ describe('a command line of tipocket', () => {
     expect(ignored.slice(0, 4)).toEqual(['-client', '-delNS', '-failpoint.tidb', '-hub']);
   });
 
-  test('may give a value as the next argument, but not to a switch', () => {
+  test('may give a value as the next argument, and a switch takes only true or false', () => {
     expect(understood('run -purge -request-count 10000 -cdc.log x -round 2 ledger').args).toEqual([
       'run',
       'ledger',
@@ -40,6 +40,8 @@ describe('a command line of tipocket', () => {
 
   test.each([
     ['bank -pessimistic', 'bank --txn-mode=pessimistic', ''],
+    ['bank -pessimistic false', 'bank --txn-mode=optimistic', ''],
+    ['ledger -purge true -delNS False', 'ledger', '-purge -delNS'],
     ['bank -pessimistic=false', 'bank --txn-mode=optimistic', ''],
     ['-long-txn bank2 -contention high -interval 2s', 'bank2', '-interval -long-txn -contention'],
     ['ledger -interval=2s', 'ledger --interval=2s', ''],

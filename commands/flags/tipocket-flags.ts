@@ -17,7 +17,7 @@ export interface Translated {
   readonly notes: readonly string[];
 }
 
-/** Ignored boolean flags: they never take the next argument as their value. */
+/** Ignored boolean flags. */
 const SWITCHES = [
   'purge',
   'delNS',
@@ -128,7 +128,8 @@ export function withoutTipocketFlags(given: readonly string[]): Translated {
     if (BARE_SWITCHES.includes(name) && inline === undefined) {
       args.push(SWITCH.parse(given[i + 1] ?? '') === undefined ? `${arg}=on` : arg);
     } else if (SWITCHES.includes(name) || FOLLOWED_SWITCHES.includes(name)) {
-      foreign.push([name, inline ?? 'true']);
+      const hasValue = inline === undefined && SWITCH.parse(given[i + 1] ?? '') !== undefined;
+      foreign.push([name, inline ?? (hasValue ? (given[++i] ?? '') : 'true')]);
     } else if (WITH_VALUE.has(name) || COMPONENT_FLAG.test(name)) {
       foreign.push([name, inline ?? given[++i] ?? '']);
     } else args.push(arg);
