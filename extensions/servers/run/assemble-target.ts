@@ -41,6 +41,8 @@ export interface RealInput extends PhasesInput {
   readonly options: RunOptions;
 }
 
+type Opening = Pick<WorldRequest, 'isUnattended' | 'out' | 'keeper' | 'coverage'>;
+
 /**
  * Options → a run on real servers. Throws a `UsageError` for anything that would make the run test
  * less than it claims, such as too few connections or a fault that cannot be injected.
@@ -49,10 +51,7 @@ export async function assembleTarget(
   requested: RunOptions,
   observer: Observer,
   kind?: CaseKind,
-  {
-    isUnattended = false,
-    ...opening
-  }: Pick<WorldRequest, 'isUnattended' | 'out' | 'keeper' | 'coverage'> = {},
+  { isUnattended = false, ...opening }: Opening = {},
 ): Promise<RealInput> {
   // A mistake in the case's options is reported before any server is started.
   const { checksTable, onEmbeddedStore } = capabilitiesOf(caseFor(requested, kind).name);
@@ -61,9 +60,7 @@ export async function assembleTarget(
   const schemaChanges = changesSchema(requested)
     ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
     : undefined;
-  const scripts = scriptsOfRun(requested, target.isDisposable, () =>
-    requested.base === undefined ? undefined : buildsOf(requested).base.commit,
-  );
+  const scripts = scriptsOfRun(requested, target.isDisposable, () => baseCommitOf(requested));
   const { plan, losses } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
   // The jobs of a soak are its seeds. A repetition has those of the run that it repeats.
@@ -118,6 +115,10 @@ export async function assembleTarget(
     random: (label) => new Rng(options.seed, label),
     observer,
   };
+}
+
+function baseCommitOf(options: RunOptions): string | undefined {
+  return options.base === undefined ? undefined : buildsOf(options).base.commit;
 }
 
 function contextOf(

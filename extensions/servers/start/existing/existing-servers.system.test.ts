@@ -144,7 +144,7 @@ test('a failed undo ends the run and the process, and the next start retries it'
   const target = server.target({ faults: { pause: { do: server.command('pause'), undo } } });
   const { exitCode, stdout, stderr } = await startProgram(target, 'pause', '100ms');
   const { verdict, checks } = JSON.parse(stdout) as RunSummary;
-  expect([exitCode, verdict], JSON.parse(stdout).cause).toEqual([3, 'unknown']);
+  expect([exitCode, verdict]).toEqual([3, 'unknown']);
   expect(checks.find(({ name }) => name === 'run.complete')?.cause).toMatch(
     /could not be healed.*undo failed: sh: exit code 1/,
   );
