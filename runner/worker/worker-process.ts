@@ -22,7 +22,8 @@ export interface WorkerProgram {
  * This program with its current Node flags, plus a larger young generation, in which most objects
  * of a run die before they are copied.
  */
-export function ownProgram(script: string = process.argv[1] ?? ''): WorkerProgram {
+export function ownProgram(): WorkerProgram {
+  const [, script = ''] = process.argv;
   return {
     file: process.execPath,
     before: [...process.execArgv, '--max-semi-space-size=64', script],

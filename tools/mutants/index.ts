@@ -6,6 +6,7 @@
 import { Command } from 'commander';
 import { UsageError } from '../../base/usage-error.ts';
 import { jobsOption, timeoutOption, withOutput } from '../../commands/flags/setting-options.ts';
+import { builtFile } from '../../package-root.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { MUTANTS_DEFAULTS, type MutantsFlags, mutantsCommand } from './mutants-command.ts';
 
@@ -22,6 +23,10 @@ const program: Command = withOutput(new Command('npm run mutants --'))
   )
   .option('--markdown <file>', 'also write the results as a Markdown page')
   .parse();
+
+// Workers and printed commands repeat this process's program, which must be the built Wavetank.
+process.argv[1] = builtFile('cli.js');
+process.execArgv = [];
 
 try {
   process.exitCode = await mutantsCommand(program.args, program.opts<MutantsFlags>());

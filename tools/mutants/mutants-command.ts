@@ -6,7 +6,6 @@ import { BUGS } from '../../cluster/shared/bugs.ts';
 import { Interrupt } from '../../commands/shared/interrupt.ts';
 import { LongWork } from '../../commands/shared/long-work.ts';
 import { printResult, sayFor } from '../../commands/shared/output.ts';
-import { builtFile } from '../../package-root.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { parseJobs, type Texts, wallMs } from '../../runner/request/parse-flags.ts';
 import { readText } from '../../runner/settings/read-text.ts';
@@ -30,8 +29,6 @@ export type MutantsFlags = OutputFlags &
   Texts<'jobs' | 'timeout' | 'cpu' | 'markdown'> & { readonly out: string; readonly blind?: true };
 
 export const MUTANTS_DEFAULTS = { jobs: 2, timeoutMs: 10 * 60 * 1000, cpuSeconds: 60 } as const;
-
-const WORKER = ownProgram(builtFile('cli.js'));
 
 /** Every seeded defect must be detected, and every control must pass. */
 export async function mutantsCommand(
@@ -61,7 +58,7 @@ export async function mutantsCommand(
     folder,
     keep,
     timeoutMs,
-    program: WORKER,
+    program: ownProgram(),
     stop,
     done: (result) => {
       ended++;
@@ -120,7 +117,7 @@ async function blindCommand(names: readonly string[], flags: MutantsFlags): Prom
   const result = await searchBlindly({
     defects,
     jobs,
-    program: WORKER,
+    program: ownProgram(),
     stop: stop.signal,
     cpuSeconds: cpuMs === undefined ? MUTANTS_DEFAULTS.cpuSeconds : cpuMs / 1000,
     say: sayFor(flags),

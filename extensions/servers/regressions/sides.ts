@@ -1,5 +1,6 @@
 /** Starts the build and its base, each as a cluster of its own. */
 
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { ComparedBuilds, TestedBuild } from '../../../reports/model/base-comparison.ts';
 import type { ServerOptions } from '../../../runner/settings/options.ts';
@@ -7,7 +8,8 @@ import { FindingRepeater, type RepeatControl } from '../findings/repeater.ts';
 import type { ServerBinary } from '../start/local/binaries.ts';
 import { binariesOf } from '../start/local/local-cluster.ts';
 import { reportedCommit } from '../start/local/reported-version.ts';
-import { hasSameBytes, isSameFile } from './same-binary.ts';
+
+const CHUNK_BYTES = 1 << 20;
 
 export interface Sides<T = FindingRepeater> {
   readonly build: T;
@@ -105,4 +107,29 @@ function forScripts(options: ServerOptions): ServerOptions {
 
 function quietly(control: RepeatControl): RepeatControl {
   return { say() {}, stopping: () => control.stopping() };
+}
+
+/** Also through a link. */
+function isSameFile(a: string, b: string): boolean {
+  const [one, other] = [statSync(a, { bigint: true }), statSync(b, { bigint: true })];
+  return one.dev === other.dev && one.ino === other.ino;
+}
+
+/** A server has hundreds of megabytes, so the comparison ends at the first difference. */
+function hasSameBytes(a: string, b: string): boolean {
+  if (statSync(a).size !== statSync(b).size) return false;
+  const files = [openSync(a, 'r'), openSync(b, 'r')];
+  try {
+    for (;;) {
+      const [one, other] = files.map(nextChunk) as [Buffer, Buffer];
+      if (one.length === 0 || !one.equals(other)) return one.equals(other);
+    }
+  } finally {
+    for (const file of files) closeSync(file);
+  }
+}
+
+function nextChunk(file: number): Buffer {
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  return chunk.subarray(0, readSync(file, chunk));
 }
