@@ -146,6 +146,8 @@ export type FlagDefinition =
       | 'serve']
   | ['seed', 'text', 'run' | 'plan' | 'reproduce' | 'preflight' | 'serve']
   | ['seeds', 'text', 'soak' | 'soak merge']
+  | ['server-limit-probe', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
+      | 'serve']
   | ['server-memory-limit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['shard', 'text', 'soak' | 'soak merge']
   | ['skip-unsupported', 'switch', 'export']

@@ -18,6 +18,7 @@ export interface SituationDeclaration {
 }
 
 const PROBE = { 'quota-probe': 'on' } as const;
+const FULL_SERVER = { 'server-limit-probe': 'on' } as const;
 const LEDGER = { case: 'ledger' } as const;
 const SQL = { case: 'generated-sql' } as const;
 const OWN = { case: './your-case.mjs' } as const;
@@ -45,11 +46,31 @@ export const SITUATIONS = {
     text: 'a verification that outgrows its quota',
     provoke: { 'ledger-age': '5h' },
   },
-  'server-limit': { text: "the server's memory limit", provoke: { 'server-memory-limit': '1MB' } },
+  log: {
+    text: 'a statement that is only logged for its quota',
+    provoke: { ...PROBE, 'oom-action': 'log' },
+  },
+  'rate-limit': {
+    text: 'a table reader that is throttled',
+    provoke: { ...PROBE, 'rate-limit-action': 'on' },
+  },
+  'sort-spill': { text: 'the spill of a Sort', provoke: { 'memory-mix': 'sort=1' } },
+  'merge-join-spill': {
+    text: 'the spill of a MergeJoin',
+    provoke: { 'memory-mix': 'merge-join=1' },
+  },
+  'hash-join-spill': { text: 'the spill of a HashJoin', provoke: { 'memory-mix': 'join=1' } },
+  'hash-agg-spill': { text: 'the spill of a HashAgg', provoke: { 'memory-mix': 'aggregate=1' } },
   'tmp-storage-limit': {
     text: 'the limit on temporary files',
-    provoke: { 'tmp-storage-quota': '1MB', 'quota-probe': 'on' },
+    provoke: { 'tmp-storage-quota': '64KB', ...PROBE },
   },
+  'server-limit': { text: "a kill by the server's memory limit", provoke: FULL_SERVER },
+  'victim-choice': { text: 'the choice among several sessions to kill', provoke: FULL_SERVER },
+  'gc-trigger': { text: "a garbage collection near the server's limit", provoke: FULL_SERVER },
+  'memory-alarm': { text: 'the memory alarm and its records', provoke: FULL_SERVER },
+  'memory-usage': { text: 'a kill in the table MEMORY_USAGE', provoke: FULL_SERVER },
+  'ops-history': { text: 'a kill in the table MEMORY_USAGE_OPS_HISTORY', provoke: FULL_SERVER },
 
   // Faults, and what the cluster does under them.
   faults: { text: 'behaviour under faults', provoke: { nemesis: 'random_kill' } },

@@ -59,7 +59,8 @@ export class LedgerCase implements Case {
   }
 
   get usesServer(): boolean {
-    return this.ledger.options.quotaProbe === 'on';
+    const { quotaProbe, serverLimitProbe } = this.ledger.options;
+    return quotaProbe === 'on' || serverLimitProbe === 'on';
   }
 
   async setup(ctx: CaseContext): Promise<void> {

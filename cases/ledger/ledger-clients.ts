@@ -7,7 +7,7 @@ import { READERS } from './ledger-reader.ts';
 /** Number of concurrent loaders, as in tipocket. */
 const LOADERS = 100;
 
-type Group = 'workers' | 'verifier' | 'loaders' | 'readers' | 'search' | 'probe';
+type Group = 'workers' | 'verifier' | 'loaders' | 'readers' | 'search' | 'probe' | 'limit-probe';
 
 /** Creates the ledger's clients, each with its own process number in the history. */
 export class LedgerClients {
@@ -28,6 +28,7 @@ export class LedgerClients {
       this.reserve('search', 1);
       this.reserve('probe', 1);
     }
+    if (options.serverLimitProbe === 'on') this.reserve('limit-probe', 1);
   }
 
   /** New clients for all numbers of a group; none if the options leave the group out. */

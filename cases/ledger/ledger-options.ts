@@ -35,6 +35,8 @@ export interface LedgerOptions extends TableOptions {
   readonly memoryMix: MemoryMix | undefined;
   /** Whether the quota probe runs. The runner chooses the default by the TiDB version. */
   readonly quotaProbe: 'on' | 'off';
+  /** Whether a client takes a node to its memory limit from time to time. */
+  readonly serverLimitProbe: 'on' | 'off';
   /** No setting has this: a benchmark uses it to run tipocket's statements alone. */
   readonly omitsRecentReads?: true;
   /** The statements with which the probe searches. */
@@ -68,6 +70,7 @@ export const LEDGER_DEFAULTS: LedgerOptions = {
   thinkUs: 0,
   memoryMix: undefined,
   quotaProbe: 'off',
+  serverLimitProbe: 'off',
   search: 'full',
   connect: 'spread',
   livenessBoundUs: 120 * SECOND_US,
@@ -101,6 +104,7 @@ export function ledgerSettings(options: LedgerOptions): readonly (readonly [stri
     ['think-time', `${options.thinkUs / SECOND_US}s`],
     ['memory-mix', memoryMix === undefined ? 'none' : formatMemoryMix(memoryMix)],
     ['quota-probe', options.quotaProbe],
+    ...(options.serverLimitProbe === 'on' ? [['server-limit-probe', 'on'] as const] : []),
     ['connect', options.connect],
     ['liveness-bound', `${options.livenessBoundUs / SECOND_US}s`],
     ['verification-bound', `${options.verificationBoundUs / SECOND_US}s`],

@@ -31,6 +31,7 @@ export function firstRows(count: number, byRowId = false): RowSource {
  * | `join` | the rows of the build side, and a hash table | the rows |
  * | `aggregate` | the groups | the groups |
  * | `distinct` | the distinct values within a group | nothing |
+ * | `merge-join` | the rows of one key, such as the first row of every account | the rows |
  */
 export const READ_QUERIES = {
   sort: (rows: RowSource) =>
@@ -45,25 +46,28 @@ export const READ_QUERIES = {
     `MAX(posting_group_id) id FROM ${rows()} GROUP BY posting_group_id) g`,
   distinct: (rows: RowSource) =>
     `SELECT COUNT(DISTINCT posting_group_id), COUNT(DISTINCT balance) FROM ${rows()}`,
+  'merge-join': (rows: RowSource) =>
+    'SELECT /*+ MERGE_JOIN(a, b) */ COUNT(*), SUM(b.balance), SUM(b.posting_group_id), MAX(b.account_id) ' +
+    `FROM (SELECT 0 id UNION ALL SELECT 1) a LEFT JOIN ${rows('b')} ON a.id = b.causality_id`,
 } as const;
 
 export type ReadKind = keyof typeof READ_QUERIES;
 
-export const READ_KINDS = Object.keys(READ_QUERIES) as ReadKind[];
+const READ_KINDS = Object.keys(READ_QUERIES) as ReadKind[];
 
 export function responsesOf(kind: ReadKind): PossibleResponses {
   return { rows: kind === 'sort' ? { least: 1, most: Number.POSITIVE_INFINITY } : ONE_ROW };
 }
 
 /** Relative weight of each kind of query; at least one is positive. */
-export type MemoryMix = Readonly<Record<ReadKind, number>>;
+export type MemoryMix = Readonly<Partial<Record<ReadKind, number>>>;
 
 const WEIGHT_MAX = 1000;
-const PART = /^([a-z]+)=(\d{1,4})$/;
+const PART = /^([a-z-]+)=(\d{1,4})$/;
 
 /** Parses `sort=2,join=1`; omitted kinds get weight 0. Returns undefined for invalid input. */
 export function parseMemoryMix(text: string): MemoryMix | undefined {
-  const mix: Record<ReadKind, number> = { sort: 0, join: 0, aggregate: 0, distinct: 0 };
+  const mix: Partial<Record<ReadKind, number>> = { sort: 0, join: 0, aggregate: 0, distinct: 0 };
   const named = new Set<string>();
   for (const part of text.split(',')) {
     const [, name, digits] = PART.exec(part.trim()) ?? [];
@@ -76,8 +80,13 @@ export function parseMemoryMix(text: string): MemoryMix | undefined {
   return totalOf(mix) > 0 ? mix : undefined;
 }
 
+/** The kinds with a positive weight. */
+export function kindsOf(mix: MemoryMix): ReadKind[] {
+  return READ_KINDS.filter((kind) => mix[kind]);
+}
+
 export function formatMemoryMix(mix: MemoryMix): string {
-  return READ_KINDS.filter((kind) => mix[kind] > 0)
+  return kindsOf(mix)
     .map((kind) => `${kind}=${mix[kind]}`)
     .join(',');
 }
@@ -85,12 +94,12 @@ export function formatMemoryMix(mix: MemoryMix): string {
 export function sampleKind(mix: MemoryMix, nextInt: (bound: number) => number): ReadKind {
   let left = nextInt(totalOf(mix));
   for (const kind of READ_KINDS) {
-    left -= mix[kind];
+    left -= mix[kind] ?? 0;
     if (left < 0) return kind;
   }
   throw new RangeError('all weights of the memory mix are 0');
 }
 
 function totalOf(mix: MemoryMix): number {
-  return READ_KINDS.reduce((sum, kind) => sum + mix[kind], 0);
+  return READ_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0);
 }

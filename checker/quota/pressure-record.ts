@@ -33,6 +33,8 @@ export interface PressureRecord {
   readonly fromUs: number;
   readonly untilUs: number;
   readonly isVerification: boolean;
+  /** Absent for the search on a real server. */
+  readonly connection?: number | undefined;
   /** 0 if it had none. */
   readonly quotaBytes: number;
   /** Absent if a real server did not report it. */

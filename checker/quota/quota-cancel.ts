@@ -144,6 +144,7 @@ export function checkOrder(collector: CheckCollector, { statements, version }: E
     if (reachedQuota(statement)) collector.examined['quota.order.no-action']++;
     if (statement.neglects > 0)
       blame(collector, statement, statement.endedUs, lateAction(statement));
+    if (statement.steps.some(({ action }) => action === 'log')) checkLogged(collector, statement);
     let cancelled = false;
     for (const action of statement.steps) {
       countAction(collector, action, stopsAllWorkers);
@@ -152,6 +153,22 @@ export function checkOrder(collector: CheckCollector, { statements, version }: E
     }
   }
   return statements.filter(reachedLimit).length;
+}
+
+/** A statement has either the action that logs, or the one that cancels. */
+function checkLogged(collector: CheckCollector, statement: Episode): void {
+  const { errorCode, errorText = '', picked, endedUs, sql } = statement;
+  collector.examined['quota.order.log']++;
+  // Before v7.6 the server's limit has the same error as the quota.
+  const isOldError = errorText.startsWith(OLD.text) && !picked;
+  if (errorCode === QUERY.code || isOldError)
+    blame(collector, statement, endedUs, cancelledDespiteLog(sql));
+}
+
+export function cancelledDespiteLog(sql: string): StatementViolation {
+  const observed = 'cancelled for its quota, although the OOM action is LOG';
+  const expected = 'a line in the log, and the statement continues';
+  return { rule: 'quota.order.log', text: say`${observed}${sqlDetail(sql)}`, expected, observed };
 }
 
 function countAction(

@@ -37,6 +37,7 @@ export function seenRecord(
     fromUs,
     untilUs,
     isVerification: isVerification(sql),
+    connection: execution.sent?.connection,
     quotaBytes,
     peakBytes: memoryBytes || undefined,
     breachUs: atQuota?.atUs ?? (isAbove ? untilUs : undefined),

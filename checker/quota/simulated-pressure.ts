@@ -34,6 +34,7 @@ export function endedRecords({ panics, picks, statements }: Episodes): PressureR
       fromUs: beganUs,
       untilUs: endedUs,
       isVerification: isVerification(sql),
+      connection: statement.connection,
       quotaBytes: Math.max(0, quota),
       peakBytes: maxConsumed,
       breachUs: reachedQuota(statement) ? exceededUs : undefined,
@@ -49,11 +50,12 @@ export function lostRecords({ actions, statements }: Episodes): PressureRecord[]
   const ended = new Set(statements.map(nameOf));
   const lost = actions.filter((action) => !ended.has(nameOf(action)));
   return [...groupBy(lost, nameOf).values()].map((steps) => {
-    const [{ beganUs, atUs, sql = '', quota }] = steps;
+    const [{ beganUs, atUs, sql = '', quota, connection }] = steps;
     return {
       fromUs: beganUs,
       untilUs: steps.at(-1)?.atUs ?? atUs,
       isVerification: isVerification(sql),
+      connection,
       quotaBytes: Math.max(0, quota),
       peakBytes: steps.reduce((peak, { consumed }) => Math.max(peak, consumed), 0),
       breachUs: steps.find(isAtQuota)?.atUs,

@@ -15,6 +15,7 @@ const FACTS: RunFacts = {
   effectiveFaults: [],
   downtime: undefined,
   pressure: [],
+  checks: [],
   errors: undefined,
   recovery: [],
 };

@@ -3,6 +3,13 @@ import { totalOf } from '../counters.ts';
 import { type Figure, samplesIn } from '../figures.ts';
 import { type BreachCounts, describeOutcomes, otherBreaches } from '../quota/breach-counts.ts';
 import {
+  countMechanisms,
+  describeMechanisms,
+  type MechanismTable,
+  mechanismsIn,
+  summarizeMechanisms,
+} from '../quota/mechanism-counts.ts';
+import {
   countPressure,
   type PressureCounts,
   sessionPanicsIn,
@@ -17,14 +24,19 @@ import {
 } from '../quota/pressure-words.ts';
 import { type ResultRow, type RowVerdicts, type RunCheck, verdictRow } from './run-check.ts';
 
-export type MemoryCounters = PressureCounts;
+export type MemoryCounters = PressureCounts & {
+  /** By the name of a mechanism of memory control: how often it acted, and whether it held. */
+  readonly mechanisms?: MechanismTable;
+};
 
 /** The row of the quota contract. */
 export const MEMORY: RunCheck<MemoryCounters> = {
   name: 'memory',
   start: () => ({
-    count: ({ pressure, effectiveFaults, ledger }) =>
-      countPressure(pressure, effectiveFaults, ledger !== undefined),
+    count: (run) => ({
+      ...countPressure(run.pressure, run.effectiveFaults, run.ledger !== undefined),
+      ...(run.mechanisms && { mechanisms: countMechanisms(run.mechanisms, run) }),
+    }),
   }),
   describe(counters, verdicts) {
     const { breaches } = counters;
@@ -36,17 +48,26 @@ export const MEMORY: RunCheck<MemoryCounters> = {
     const stated = verdictRow(verdicts, outcome, all);
     // Without a breach there is no success to claim, and an expected panic is still a panic.
     const row = breaches.total > 0 && panics === 0 ? stated : withoutTick(stated);
-    const lines = [...row.lines, ...describeGrowth(counters)];
-    const details = [...describeBreaches(counters, verdicts), ...describeOthers(counters)];
+    const lines = [
+      ...row.lines,
+      ...describeGrowth(counters),
+      summarizeMechanisms(counters.mechanisms) ?? [],
+    ].flat();
+    const details = [
+      ...describeBreaches(counters, verdicts),
+      ...describeOthers(counters),
+      ...describeMechanisms(counters.mechanisms),
+    ];
     return { row: { ...row, lines, ...(details.length > 0 && { details }) } };
   },
-  situations: ({ breaches, verification, belowQuota = {} }) => ({
+  situations: ({ breaches, verification, belowQuota = {}, mechanisms }) => ({
     'quota-breach': breaches.total,
     spill: breaches.spilled + (breaches.cancelledAfterSpill ?? 0) + (belowQuota.spilled ?? 0),
     cancel: breaches.cancelled,
     // A run without a panic has missed nothing, unless it requires one.
     panic: sessionPanicsIn({ breaches, belowQuota }) || undefined,
     'verification-breach': verification?.total,
+    ...Object.fromEntries(mechanismsIn(mechanisms).map(([name, { acted }]) => [name, acted])),
   }),
   // Fewer cancellations are no gain if they have become panics.
   figures: ({ breaches: { total, spilled, cancelled, panicked } }) => [

@@ -18,10 +18,11 @@ import type { RuleDeclaration } from '../../rules/rule.ts';
 import type { SituationCounts, SituationName } from '../../rules/situations.ts';
 import type { ErrorSummary } from '../causes/error-summary.ts';
 import type { CheckCollector } from '../check.ts';
-import type { VerdictKind } from '../checker.ts';
+import type { CheckResult, VerdictKind } from '../checker.ts';
 import type { Counters } from '../counters.ts';
 import type { Figure } from '../figures.ts';
 import type { Op } from '../history.ts';
+import type { MechanismEvidence } from '../quota/memory-mechanisms.ts';
 import type { PressureRecord } from '../quota/pressure-record.ts';
 import type { Downtime, RecoveryPeriod } from '../recovery/summary.ts';
 import type { RowViolation } from './row-subject.ts';
@@ -81,6 +82,9 @@ export interface RunFacts {
   readonly regions?: RegionEvents | undefined;
   /** In order of their start. */
   readonly pressure: readonly PressureRecord[];
+  /** Absent unless the servers are TiDB. */
+  readonly mechanisms?: MechanismEvidence | undefined;
+  readonly checks: readonly CheckResult[];
   readonly errors: ErrorSummary | undefined;
   readonly recovery: readonly RecoveryPeriod[];
   readonly measured: PerformanceSamples;

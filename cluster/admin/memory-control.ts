@@ -8,6 +8,10 @@ const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
  * its configuration.
  */
 export class MemoryControl {
+  /** Callers of `fillHeaps` that have not undone it yet. */
+  private fillings = 0;
+  private restoreMinVictim: (() => void) | undefined = undefined;
+
   /** @param unqueuedUs the clock by which a probed statement is idle */
   constructor(
     private readonly shared: TidbShared,
@@ -50,18 +54,20 @@ export class MemoryControl {
 
   /**
    * Fills each heap with untracked memory, until so many bytes are left below
-   * `tidb_server_memory_limit`. Returns the function that undoes it.
+   * `tidb_server_memory_limit`. Returns the function that undoes it, once all callers have called it.
    */
   fillHeaps(freeBytes: number, minVictimBytes: number): () => void {
     const { nodes } = this;
     const restore = this.setGlobal(MIN_VICTIM_SIZE, String(minVictimBytes));
+    if (this.fillings++ === 0) this.restoreMinVictim = restore;
     for (const { memory, parts } of nodes) {
       const filled = memory.host.settings.limitBytes - freeBytes;
       memory.setUntracked(Math.max(parts.costs.idleHeapBytes, filled));
     }
     return () => {
-      for (const { memory, parts } of nodes) memory.setUntracked(parts.costs.idleHeapBytes);
-      restore();
+      if (--this.fillings > 0) return;
+      for (const { memory, parts } of this.nodes) memory.setUntracked(parts.costs.idleHeapBytes);
+      this.restoreMinVictim?.();
     };
   }
 

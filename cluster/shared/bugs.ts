@@ -166,6 +166,16 @@ const OWN_BUGS = {
   'mem.globalKill.wrongVictim':
     'the server memory limit kills the session that was largest first, even if it has shrunk',
   'mem.globalKill.ineffective': 'the session that the server memory limit kills keeps growing',
+  'mem.logCancels': 'with the OOM action LOG, a statement is cancelled after it was logged',
+  'mem.mergeJoinSpillLost': 'a merge join does not read back the last chunk of a spilled group',
+  'mem.gcTrigger.missed': 'the GC trigger compares the heap with the whole memory limit',
+  'mem.gcTrigger.tooOften': 'the GC trigger does not wait a minute after a collection',
+  'mem.alarm.missed': 'the memory alarm is never raised a second time',
+  'mem.alarm.repeats': 'the memory alarm is raised at every check above its threshold',
+  'mem.alarm.recordIncomplete': 'the record of a memory alarm lacks the running statements',
+  'mem.usage.killNotCounted': 'MEMORY_USAGE counts at most one killed session',
+  'mem.usage.wrongHistory':
+    "MEMORY_USAGE_OPS_HISTORY has the victim's memory instead of the node's",
   'sql.scanSkipsLock': 'SELECT … FOR UPDATE locks no rows once its transaction has a lock',
   'sql.uniqueKeyNotLocked': 'a statement locks the rows that it writes, but not their unique keys',
   'sql.unchangedRowNotLocked': 'an UPDATE does not lock a row that already has its new values',

@@ -64,6 +64,11 @@
 
 export { bootTidb, ClusterFiles, type TidbShared, tidbShared } from './boot.ts';
 export { defineProbeTable } from './ddl/probe-table.ts';
+export {
+  MEMORY_USAGE,
+  MEMORY_USAGE_OPS_HISTORY,
+  type MemoryTable,
+} from './information-schema/memory-usage.ts';
 export { deadlockError, lockTimeoutError } from './lock-errors.ts';
 export type { ActionName, MemoryAction, SpillingOperator } from './memory/actions/action.ts';
 export { LogOnExceed, PanicOnExceed } from './memory/actions/last-action.ts';
@@ -72,7 +77,7 @@ export type * from './memory/audit/audit-points.ts';
 export type * from './memory/audit/audited-state.ts';
 export * from './memory/audit/holders.ts';
 export type * from './memory/audit/statement-watch.ts';
-export type { RecordSink } from './memory/index.ts';
+export type { NodeMemory, RecordSink } from './memory/index.ts';
 export type * from './memory/observer.ts';
 export { quotaError } from './memory/panic.ts';
 export type { Tracker } from './memory/tracker.ts';

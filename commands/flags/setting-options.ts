@@ -107,6 +107,7 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
   memoryMix: 'no readers',
+  serverLimitProbe: 'off',
   txnStyles: 'none',
   tableFeatures: 'none',
   nemeses: `${OWN_LEDGER_DEFAULTS.nemeses} for a simulated or local ledger, otherwise ${DEFAULTS.nemeses}`,

@@ -1,5 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { MemoryLineKind } from '../../reports/model/reproduction.ts';
+import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 
 /**
@@ -22,6 +24,20 @@ export const ISSUE_RUN = {
     'subcritical_skews',
   ],
 } as const satisfies Settings;
+
+/** What to tell someone who has pasted the issue's command, which names no version. */
+export function noteOnIssueCommand(options: RunOptions): string | undefined {
+  const { nemeses, runTimeUs, profile } = options;
+  const isIssueRun =
+    options.case === 'ledger' &&
+    runTimeUs === ISSUE_RUN.runTimeUs &&
+    ISSUE_RUN.nemeses.every((name) => nemeses.includes(name));
+  if (!isIssueRun || profile === KNOWN_ISSUE.version) return undefined;
+  return (
+    `This is the run of ${KNOWN_ISSUE.name}, but on TiDB ${profile}. ` +
+    `For the issue's version, add --tidb-version=${KNOWN_ISSUE.version}.`
+  );
+}
 
 /** Defaults of `--quick`. */
 export const QUICK = {

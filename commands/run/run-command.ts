@@ -1,3 +1,4 @@
+import { noteOnIssueCommand } from '../reproduce/issue-32624.ts';
 import { count } from '../../base/counted.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
@@ -57,6 +58,8 @@ export async function runCommand(
     flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs, hasBase);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${portable(options).case}, seed ${options.seed}`);
+  const note = targetOf(options).isSimulated ? noteOnIssueCommand(options) : undefined;
+  if (note !== undefined) progress.say(note);
   if (isLarge) progress.say(`loading ${count(rows)} ${ledgerAgeUs ? 'rows' : 'accounts'}`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../../runner/run/run.ts');

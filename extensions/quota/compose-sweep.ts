@@ -55,8 +55,9 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
   ].filter((text) => text !== false);
   const isServed = target.isServed && !target.isSimulated;
   const version = isServed ? `simulated ${target.version}` : target.version;
-  const sufficientQuotaBytes = sufficientQuota(sweep.steps);
-  const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps);
+  const measured = executions.filter(({ remedy }) => remedy === undefined);
+  const sufficientQuotaBytes = sufficientQuota(sweep.steps, measured);
+  const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps, measured);
   return {
     server: target.name,
     version,

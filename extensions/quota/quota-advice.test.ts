@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 
@@ -30,4 +31,23 @@ test('the quotas and the flag that a sweep prints do what it says of them', asyn
   const bounds = [`--from=${tooSmall}`, `--down-to=${tooSmall}`];
   const advice = /is enough: use (\S+)/.exec(await sweep(...bounds))?.[1] ?? '';
   expect(await sweep(...bounds, advice)).toContain('The query completed');
+});
+
+/** Its need differs between executions, and a set of distinct values cannot spill. */
+const VARYING = `CREATE TABLE item (id INT PRIMARY KEY);
+INSERT INTO item WITH RECURSIVE c(k) AS (SELECT 1 UNION ALL SELECT k + 1 FROM c WHERE k < 500)
+  SELECT k FROM c;
+SELECT COUNT(DISTINCT CONCAT(id, REPEAT('-', (SELECT IF(RAND() < 0.2, 900, 500) FROM item WHERE id = 1))))
+  FROM item;`;
+
+test('the advice is above every measured peak of a query that cannot spill', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'varying.sql'), VARYING);
+  const { stdout } = await wavetankIn(folder, 'quota', 'varying.sql', '--no-remedies', '--json');
+  const [target] = (JSON.parse(stdout) as QuotaReport).targets;
+  const completed = target?.executions.filter(({ ending }) => ending === 'completed') ?? [];
+  const peaks = completed.map(({ memoryBytes = 0 }) => memoryBytes);
+  expect(new Set(peaks).size).toBeGreaterThan(1);
+  expect(target?.sufficientQuotaBytes).toBeGreaterThan(Math.max(...peaks));
+  expect(target?.inMemoryQuotaBytes).toBeGreaterThan(Math.max(...peaks));
 });

@@ -1,6 +1,11 @@
 /** Chooses the quotas of a sweep, from the executions so far. */
 import { SERVER_LIMIT_EXCEEDED } from '../../cases/shared/pressure/session-quota.ts';
-import { type Aftermath, type Execution, hasResult } from '../../checker/contract/execution.ts';
+import {
+  type Aftermath,
+  type Execution,
+  hasResult,
+  wroteToDisk,
+} from '../../checker/contract/execution.ts';
 import { panicViolation } from '../../checker/contract/panics.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 
@@ -68,8 +73,13 @@ export function nextLower(
 export function nextBetween(steps: readonly QuotaStep[]): number | undefined {
   const hasSpill = steps.flat().some(({ ending }) => ending === 'spilled');
   const precision = hasSpill ? PRECISION : PRECISION_WITHOUT_SPILL;
-  for (const passes of [hasResult, isRight, isPlain]) {
-    const { below, above } = boundaryOf(steps, passes);
+  const all = steps.flat();
+  const boundaries = [
+    boundaryOf(steps, hasResult, unspillablePeak(all)),
+    boundaryOf(steps, isRight, unspillablePeak(all)),
+    boundaryOf(steps, isPlain, peakInMemory(all)),
+  ];
+  for (const { below, above } of boundaries) {
     if (below === 0 || above === undefined) continue;
     if (above - below > Math.max(1, precision * below)) {
       return Math.min(2 * below, Math.floor((below + above) / 2));
@@ -78,20 +88,57 @@ export function nextBetween(steps: readonly QuotaStep[]): number | undefined {
   return undefined;
 }
 
-/** The smallest quota at and above which every execution had the right result. */
-export function sufficientQuota(steps: readonly QuotaStep[]): number | undefined {
-  return finite(boundaryOf(steps, isRight).above);
+/**
+ * The smallest quota at and above which every execution had the right result.
+ *
+ * @param measured all executions without a remedy, also those outside the steps
+ */
+export function sufficientQuota(
+  steps: readonly QuotaStep[],
+  measured: readonly Execution[] = steps.flat(),
+): number | undefined {
+  return finite(boundaryOf(steps, isRight, unspillablePeak(measured)).above);
 }
 
 /** The smallest quota at and above which every execution is known to have completed in memory. */
-export function quotaWithoutSpill(steps: readonly QuotaStep[]): number | undefined {
-  return finite(boundaryOf(steps, (one) => isPlain(one) && one.diskBytes !== undefined).above);
+export function quotaWithoutSpill(
+  steps: readonly QuotaStep[],
+  measured: readonly Execution[] = steps.flat(),
+): number | undefined {
+  const passes = (one: Execution): boolean => isPlain(one) && one.diskBytes !== undefined;
+  return finite(boundaryOf(steps, passes, peakInMemory(measured)).above);
 }
 
-/** The largest quota at which a round did not pass (0 if none), and the next larger one. */
-function boundaryOf(steps: readonly QuotaStep[], passes: (execution: Execution) => boolean) {
+/**
+ * The need of a query may differ between executions, so a quota can pass all its rounds by chance.
+ * If the query never spills, only a quota above every measured peak is enough.
+ */
+function unspillablePeak(executions: readonly Execution[]): number {
+  return executions.some(wroteToDisk) ? 0 : highestPeak(executions);
+}
+
+function peakInMemory(executions: readonly Execution[]): number {
+  const completed = executions.filter(({ ending }) => ending === 'completed');
+  return Math.max(unspillablePeak(executions), highestPeak(completed));
+}
+
+function highestPeak(executions: readonly Execution[]): number {
+  return Math.max(0, ...executions.map(({ memoryBytes = 0 }) => memoryBytes));
+}
+
+/**
+ * The largest quota that is too small (0 if none), and the next larger one.
+ *
+ * @param peak a quota up to this is too small, even if all its rounds have passed
+ */
+function boundaryOf(
+  steps: readonly QuotaStep[],
+  passes: (execution: Execution) => boolean,
+  peak: number,
+) {
   const size = (step: QuotaStep): number => quotaOf(step) || Infinity;
-  const below = Math.max(0, ...steps.filter((step) => !step.every(passes)).map(size));
+  const failed = steps.filter((step) => !step.every(passes) || size(step) <= peak);
+  const below = failed.length === 0 ? 0 : Math.max(peak, ...failed.map(size));
   const larger = steps.map(size).filter((quota) => quota > below);
   return { below, above: larger.length === 0 ? undefined : Math.min(...larger) };
 }

@@ -37,9 +37,8 @@ export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = 
     const { name, lines } = row;
     if (!tiles.some((tile) => tile.name === name)) return [row];
     // The chart of the verifications shows how they have outgrown their quota.
-    const isCharted =
-      name === 'memory' && all.memory !== undefined && describeGrowth(all.memory).length > 0;
-    return isCharted ? [] : [{ name, lines: lines.slice(1) }];
+    const charted = name === 'memory' && all.memory ? describeGrowth(all.memory) : [];
+    return [{ name, lines: lines.slice(1).filter((line) => !charted.includes(line)) }];
   });
   return { tiles, remarks: remarks.filter(({ lines }) => lines.length > 0) };
 }

@@ -10,10 +10,12 @@ import { bytes } from './wording.ts';
 /** Wording and tables that the terminal output and the page of a reproduction share. */
 
 export const ISSUE_SUMMARY =
-  'TiDB issue 32624 reports that a six-hour ledger run failed on a nightly build of v5.5.0. The ' +
-  'query that verifies the balances exceeded tidb_mem_quota_query, and although TiDB throttled ' +
-  'and spilled it, its session ended in a panic: "Out Of Memory Quota!". A fixed version spills ' +
-  'to disk, or cancels the query with error 8175 and keeps the session.';
+  'TiDB issue 32624 reports a six-hour ledger run on a nightly build of v5.5.0, in which the query ' +
+  'that verifies the balances exceeded tidb_mem_quota_query. Both versions stop such a query with ' +
+  'a Go panic, recover it, and keep the connection. They differ in what they throw. The old one ' +
+  'throws a bare string, "Out Of Memory Quota!", so the client receives the unknown error 1105, as ' +
+  'for a bug in TiDB. That counts as a session panic. From v7.6 the error is typed, and the client ' +
+  'receives 8175, which names the quota.';
 
 /** Whether the issue was reproduced, and why. */
 export function outcomeOf({ reproduced, interrupted, differences }: Reproduction): {

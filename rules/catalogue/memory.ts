@@ -28,6 +28,10 @@ export const QUOTA_RULES = declareRules(
       text: 'the rate limit throttles only active readers, and leaves their last token to the next action',
       unit: 'action',
     },
+    'quota.order.log': {
+      text: 'with the OOM action LOG, a statement above its quota is logged instead of cancelled',
+      unit: 'logged statement',
+    },
     'quota.order.cancel-last': {
       text: 'a statement is cancelled only after the milder actions were tried',
       unit: 'cancellation',
@@ -114,7 +118,7 @@ export const QUOTA_RULES = declareRules(
       subject: 'server-limit',
     },
     'quota.server-limit.reaction': {
-      text: 'a node above its memory limit kills a session within 1 s',
+      text: 'a node above its memory limit kills a session within 1 s, and no other node does',
       unit: 'server limit breach',
     },
     'quota.server-limit.victim': {
@@ -125,6 +129,34 @@ export const QUOTA_RULES = declareRules(
       text: 'a killed session stops growing and receives the right error',
       unit: 'victim',
       skips: 'its node was killed first, or it was only logged, as v6.5 does with the action LOG',
+    },
+    'quota.gc-trigger': {
+      text: 'a node collects garbage at tidb_server_memory_limit_gc_trigger, at most once a minute',
+      unit: 'collection',
+      subject: 'gc-trigger',
+    },
+    'quota.alarm': {
+      text: 'a node above tidb_memory_usage_alarm_ratio raises an alarm, and records its state',
+      unit: 'alarm',
+      subject: 'memory-alarm',
+    },
+    'quota.alarm.timing': {
+      text: 'an alarm comes only above its threshold, and again after a minute or a tenth more memory',
+      unit: 'alarm',
+    },
+    'quota.alarm.records': {
+      text: 'a record has the running statements, the heap and the goroutines, and only the newest are kept',
+      unit: 'alarm',
+    },
+    'quota.memory-usage': {
+      text: 'MEMORY_USAGE counts every killed session, and its peak is at least the heap at any kill',
+      unit: 'reading',
+      subject: 'memory-usage',
+    },
+    'quota.ops-history': {
+      text: 'MEMORY_USAGE_OPS_HISTORY lists the latest 50 kills, with the figures of the log',
+      unit: 'reading',
+      subject: 'ops-history',
     },
   },
 );

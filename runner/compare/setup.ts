@@ -14,7 +14,7 @@ const flagsOf = (names: readonly SettingName[]): string[] =>
 const LOAD = new Set(['case', ...flagsOf([...CASE_SETTINGS, 'preset', 'scaleDenominator'])]);
 
 /** The probe's queries are few, but they are meant to exceed their quota. */
-const PROBE = new Set(flagsOf(['quotaProbe']));
+const PROBE = new Set(flagsOf(['quotaProbe', 'serverLimitProbe']));
 
 /** The version and the seed have their own entries, and the paths are those of one machine. */
 const NOT_LISTED = new Set(flagsOf(['profile', 'seed', 'out', 'passwordFile', 'logFiles']));

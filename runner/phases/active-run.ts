@@ -131,6 +131,7 @@ export class ActiveRun {
       ...outcome,
       phases: this.phases.map(untilNow),
       pressure: this.checker.pressure(false),
+      mechanisms: this.checker.mechanisms(),
       contract: this.checker.contractSummary(),
       checks: this.live.provisionalChecks(),
       crashed: false,

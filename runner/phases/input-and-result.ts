@@ -7,6 +7,7 @@ import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Invocation, Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome } from '../../checker/quota/breach-counts.ts';
+import type { MechanismEvidence } from '../../checker/quota/memory-mechanisms.ts';
 import type { PressureRecord } from '../../checker/quota/pressure-record.ts';
 import type { ContractSummary } from '../../checker/quota/run-contract.ts';
 import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
@@ -195,6 +196,8 @@ export interface PhasesResult {
   readonly catalogue: CatalogueChecks;
   /** The statements under memory pressure, in order of their start. */
   readonly pressure: readonly PressureRecord[];
+  /** Absent unless the servers are TiDB. */
+  readonly mechanisms?: MechanismEvidence | undefined;
   /** Only on real TiDB servers, and of the case `memory`. */
   readonly contract?: ContractSummary | undefined;
   readonly errors?: ErrorSummary | undefined;

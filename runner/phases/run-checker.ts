@@ -10,6 +10,7 @@ import { asIndeterminate, type HistoryCut, OpenInvocations } from '../../checker
 import { LedgerRows } from '../../checker/ledger/ledger-rows.ts';
 import { PROGRESS_CHECK } from '../../checker/progress.ts';
 import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breach-counts.ts';
+import type { MechanismEvidence } from '../../checker/quota/memory-mechanisms.ts';
 import type { PressureRecord } from '../../checker/quota/pressure-record.ts';
 import { type ContractSummary, RunContract } from '../../checker/quota/run-contract.ts';
 import { CatalogueChecks } from '../../checker/rows/catalogue-checks.ts';
@@ -81,11 +82,18 @@ export abstract class RunChecker {
   abstract soFar(): CheckResult[];
   /** @param isOver whether the run has ended, so that no statement is still running */
   protected abstract pressureRecords(isOver: boolean): readonly PressureRecord[];
+  abstract mechanisms(): MechanismEvidence | undefined;
   abstract contractSummary(): ContractSummary | undefined;
   /** The checks of the run itself, of the quota, and of the case. */
   abstract conclude(end: PhasesEnd): CheckResult[];
   /** Adds what depends on the verdicts of all those checks. */
   abstract finalResult(result: PhasesResult): PhasesResult;
+
+  /** Whether the case is meant to put memory control to work. */
+  protected get testsMemory(): boolean {
+    const { requiresQuota, searchesMemory } = capabilitiesOf(this.input.case.name);
+    return requiresQuota === true || searchesMemory === true;
+  }
 
   get needsInvocations(): boolean {
     return this.history.needsWholeHistory;

@@ -87,6 +87,7 @@ async function checkFinishedRun(run: ActiveRun, ending: PhaseEnding): Promise<Ph
     ...outcome,
     crashed: ending.crashed,
     pressure: checker.pressure(true),
+    mechanisms: checker.mechanisms(),
     interrupted: ending.interrupted ?? (isComplete && earlyEnd?.reason === 'interrupt'),
     aborted: ending.interrupted === true,
     contract: checker.contractSummary(),

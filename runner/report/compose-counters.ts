@@ -65,6 +65,8 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
     downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
     regions: result.counters && regionEventsOf(result.counters),
     pressure,
+    mechanisms: result.mechanisms,
+    checks: result.checks,
     errors,
     recovery,
     measured: composeMeasurements({

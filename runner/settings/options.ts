@@ -55,6 +55,7 @@ export const CASE_SETTINGS = [
   'verifyFrom',
   'memoryMix',
   'quotaProbe',
+  'serverLimitProbe',
   'search',
   'scripts',
   'isolation',

@@ -338,9 +338,14 @@ export const SETTINGS = {
   memoryMix: one(
     'ledger.memory-mix',
     MEMORY_MIX,
-    'ledger: add memory-intensive readers; weights of sort, join, aggregate, distinct',
+    'ledger: add memory-intensive readers; weights of sort, join, merge-join, aggregate, distinct',
   ),
   quotaProbe: one('ledger.quota-probe', SWITCH, 'exceed a memory quota on purpose'),
+  serverLimitProbe: one(
+    'ledger.server-limit-probe',
+    SWITCH,
+    'take a TiDB node to its memory limit on purpose, by filling its heap',
+  ),
   search: one(
     'memory.search',
     oneOf(SEARCHES),

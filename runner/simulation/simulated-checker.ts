@@ -7,6 +7,8 @@ import { HealingJudge } from '../../checker/healing/judge.ts';
 import type { Op } from '../../checker/history.ts';
 import type { BreachesByOutcome } from '../../checker/quota/breach-counts.ts';
 import { comparisonIn } from '../../checker/quota/from-history.ts';
+import type { MechanismEvidence } from '../../checker/quota/memory-mechanisms.ts';
+import { NodeChecker } from '../../checker/quota/nodes/index.ts';
 import type { PressureRecord } from '../../checker/quota/pressure-record.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
@@ -43,6 +45,7 @@ export class SimulatedChecker extends RunChecker {
   private readonly outcomes: AcknowledgedOutcomes;
   private readonly rows: RowsRead;
   private readonly quota: QuotaChecker;
+  private readonly nodes: NodeChecker;
   private readonly isExpected: (violation: ObservedViolation) => boolean;
   private polledEvents = 0;
   /** Whether an expected violation has ended the run before its final reads. */
@@ -60,6 +63,8 @@ export class SimulatedChecker extends RunChecker {
     this.rows = new RowsRead(cluster.truth);
     this.quota = new QuotaChecker({ version, expectsKnownPanic });
     cluster.memory().copyEventsTo(this.quota.pending);
+    this.nodes = new NodeChecker({ version });
+    cluster.memory().watchNodes(this.nodes.observe);
     this.contract = input.server && new RunContract(input);
     this.isExpected = matcherOf(input.expectedFindings);
     cluster.tolerate(this.isExpected);
@@ -116,6 +121,10 @@ export class SimulatedChecker extends RunChecker {
 
   protected pressureRecords(isOver: boolean): readonly PressureRecord[] {
     return this.quota.records(this.cluster.memory(), isOver);
+  }
+
+  mechanisms(): MechanismEvidence {
+    return { version: this.input.version, acts: this.nodes.acts, isWanted: this.testsMemory };
   }
 
   override breachCounts(): BreachesByOutcome {
@@ -226,7 +235,8 @@ export class SimulatedChecker extends RunChecker {
   private quotaChecks(): CheckResult[] {
     const memory = this.cluster.memory();
     const isChecked = capabilitiesOf(this.input.case.name).requiresQuota || memory.measured > 0;
-    const ofNodes = isChecked ? this.quota.results(memory) : [];
+    const ofStatements = isChecked ? this.quota.results(memory) : [];
+    const ofNodes = [...ofStatements, ...this.nodes.results()];
     if (this.contract === undefined) return ofNodes;
     const results = new Map(ofNodes.map((result) => [result.name, result]));
     for (const result of this.contract.results(undefined)) {

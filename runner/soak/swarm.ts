@@ -45,6 +45,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   profile: 'the other simulated versions are known to panic',
   knownPanic: 'only the user may accept a panic',
   onPanic: 'it only shortens a run that has already failed',
+  serverLimitProbe: 'the search and the generated limits reach the same mechanisms',
   search: 'the full search includes the basic one',
   scripts: 'they are files on this machine',
   out: 'it is a folder on this machine',

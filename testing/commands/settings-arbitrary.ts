@@ -66,6 +66,7 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   verifyFrom: 'words',
   memoryMix: ['sort=1', 'sort=1,join=1,aggregate=1,distinct=1'],
   quotaProbe: SWITCH,
+  serverLimitProbe: SWITCH,
   search: 'words',
   scripts: ['none'],
   isolation: 'words',

@@ -127,6 +127,15 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'mem.fallbackCycle': ['memory', 0, 0, 'tokens'],
   'mem.globalKill.wrongVictim': ['memory', 0, 0, 'as the largest session'],
   'mem.globalKill.ineffective': ['memory', 0, 0, 'after the server memory limit had killed it'],
+  'mem.logCancels': ['memory', 0, 0, 'although the OOM action is LOG'],
+  'mem.mergeJoinSpillLost': ['memory', 0, 1, 'the merge-join query returned'],
+  'mem.gcTrigger.missed': ['memory', 0, 0, 'collected no garbage'],
+  'mem.gcTrigger.tooOften': ['memory', 0, 0, 'collected garbage twice'],
+  'mem.alarm.missed': ['memory', 0, 0, 'raised no memory alarm'],
+  'mem.alarm.repeats': ['memory', 0, 0, 'repeated the memory alarm'],
+  'mem.alarm.recordIncomplete': ['memory', 0, 0, 'without the file running_sql'],
+  'mem.usage.killNotCounted': ['memory', 0, 0, 'had a SESSION_KILL_TOTAL of 1'],
+  'mem.usage.wrongHistory': ['memory', 0, 0, 'MEMORY_USAGE_OPS_HISTORY listed'],
 };
 
 const WRONG_ONLY_IN_RESULT =
@@ -136,6 +145,7 @@ const WRONG_ONLY_IN_RESULT =
 export const WITHOUT_CAUSE: Readonly<Partial<Record<BugName, string>>> = {
   'mem.aggPartitionLost': WRONG_ONLY_IN_RESULT,
   'mem.hashAggSpill.wrongResult': WRONG_ONLY_IN_RESULT,
+  'mem.mergeJoinSpillLost': WRONG_ONLY_IN_RESULT,
   'mem.sortPartitionLost': WRONG_ONLY_IN_RESULT,
   'mem.spill.rowContainerRace': WRONG_ONLY_IN_RESULT,
   'sql.operandCutOff': 'no rule watches the evaluation of an expression',

@@ -54,6 +54,12 @@ const SLOWED_DOWN = reading(EVERYTHING, {
   runTimeUs: 6 * SECOND_US,
 });
 
+/** The probe fills the node's heap several times; an alarm may repeat only after a minute. */
+function fillingNode(runTimeUs = 10 * SECOND_US): Settings {
+  const { memQuotaBytes: _, ...unlimited } = FULL;
+  return { ...unlimited, accounts: 2000, serverLimitProbe: 'on', transfersPerSecond: 2, runTimeUs };
+}
+
 /** Transactions that write more than their quota allows. */
 const LONG_WRITES: Settings = {
   nemeses: [],
@@ -98,4 +104,13 @@ export const MEMORY_RECIPES: readonly MutantRecipe[] = [
   recipe('mem.fallbackCycle', SLOWED_DOWN),
   recipe('mem.globalKill.wrongVictim', readingSmallNode(EVERYTHING)),
   recipe('mem.globalKill.ineffective', readingSmallNode(EVERYTHING)),
+  recipe('mem.logCancels', reading(EVERYTHING, { oomAction: 'log' })),
+  recipe('mem.mergeJoinSpillLost', reading({ ...NOTHING, 'merge-join': 1 })),
+  recipe('mem.gcTrigger.missed', fillingNode()),
+  recipe('mem.gcTrigger.tooOften', fillingNode()),
+  recipe('mem.alarm.missed', fillingNode(90 * SECOND_US)),
+  recipe('mem.alarm.repeats', fillingNode()),
+  recipe('mem.alarm.recordIncomplete', fillingNode()),
+  recipe('mem.usage.killNotCounted', fillingNode()),
+  recipe('mem.usage.wrongHistory', fillingNode()),
 ];

@@ -14,6 +14,7 @@ import type {
 import { snapshotOf } from '../../tidb/language.ts';
 import type { MemoryAuditLog } from './memory-audit-log.ts';
 import { MemoryAuditor } from './memory-auditor.ts';
+import { type NodeEvent, NodeEvents } from './node-events.ts';
 
 /** SQL memory usage since the cluster was created. Its lists of events are samples. */
 export interface MemoryUsage extends MemoryEvents {
@@ -35,6 +36,8 @@ export interface MemoryUsage extends MemoryEvents {
   copyEventsTo(events: MemoryEvents): void;
   /** From now on each execution of this statement is copied, even far below its quota. */
   follow(sql: string): void;
+  /** From now on the listener learns what each node does about its total memory. */
+  watchNodes(listener: (event: NodeEvent) => void): void;
   /** Keeps the latest statements in the sample, because a violation may be about one of them. */
   pinLatest(): void;
 }
@@ -58,6 +61,7 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
   measured = 0;
   readonly levels: MemoryLevel[] = [];
   readonly audit: MemoryAuditor;
+  nodes: NodeEvents | undefined = undefined;
   private copy: MemoryEvents | undefined = undefined;
   private followed: string | undefined = undefined;
   private readonly byName = new Map<string, number>();
@@ -92,6 +96,10 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
 
   copyEventsTo(events: MemoryEvents): void {
     this.copy = events;
+  }
+
+  watchNodes(listener: (event: NodeEvent) => void): void {
+    this.nodes = new NodeEvents(listener);
   }
 
   follow(sql: string): void {

@@ -1,7 +1,13 @@
+import type { TidbNode } from '../node.ts';
 import { dateOf, defined, type SchemaTable } from './definition.ts';
 
+/** A table whose rows need only the memory of a node. */
+export interface MemoryTable extends SchemaTable {
+  rows(node: Pick<TidbNode, 'memory'>): ReturnType<SchemaTable['rows']>;
+}
+
 /** The sessions that a node has killed to enforce `tidb_server_memory_limit`. */
-export const MEMORY_USAGE_OPS_HISTORY: SchemaTable = {
+export const MEMORY_USAGE_OPS_HISTORY: MemoryTable = {
   name: 'MEMORY_USAGE_OPS_HISTORY',
   isIn: ({ memory }) => memory.serverLimit !== 'none',
   columns: defined(`
@@ -29,7 +35,7 @@ export const MEMORY_USAGE_OPS_HISTORY: SchemaTable = {
 };
 
 /** A node's memory usage, and the actions taken by its server memory limit. */
-export const MEMORY_USAGE: SchemaTable = {
+export const MEMORY_USAGE: MemoryTable = {
   name: 'MEMORY_USAGE',
   isIn: ({ memory }) => memory.serverLimit !== 'none',
   columns: defined(`

@@ -1,5 +1,6 @@
 import type { ActionName, SpillingOperator, Untried } from './actions/action.ts';
 import type { StatementWatcher } from './audit/statement-watch.ts';
+import type { NodeMemory } from './server/node-memory.ts';
 import type { Tracker } from './tracker.ts';
 
 export interface DuringStatement {
@@ -167,10 +168,22 @@ export interface MemoryLevel {
   consumed: number;
 }
 
+/** Learns what a node does about its total memory, as it happens. */
+export interface NodeWatcher {
+  started(node: NodeMemory): void;
+  /** @param hadRival whether another session could have been chosen */
+  killed(node: NodeMemory, connection: number, hadRival: boolean): void;
+  alarmed(node: NodeMemory): void;
+  /** The node has compared its heap with the GC trigger, the limit and the alarm's threshold. */
+  checked(node: NodeMemory): void;
+}
+
 /** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
   /** Audits the statements and keeps the results. Without it, none is audited. */
   readonly audit?: StatementWatcher;
+  /** Follows the memory of each node as a whole. */
+  readonly nodes?: NodeWatcher | undefined;
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;
   picked(event: PickEvent): void;

@@ -18,6 +18,7 @@ export const TIDB_ONLY = [
   'followerRead',
   'memoryMix',
   'quotaProbe',
+  'serverLimitProbe',
   'search',
   'memQuotaBytes',
 ] as const;

@@ -150,7 +150,9 @@ function planOn(target: RealTarget, options: RunOptions): CarriedPlan {
   const plan = decidePlan(withNodesOf(target, options));
   const { problemWith, topology } = target;
   const maybeSimulated = options.plan !== undefined && topology === 'flags';
-  return maybeSimulated && problemWith ? carryOver(plan, problemWith) : { plan, losses: [] };
+  return (maybeSimulated || target.lacksNodes) && problemWith
+    ? carryOver(plan, problemWith)
+    : { plan, losses: [] };
 }
 
 /** A search may damage its server, so it joins other clients only where that is disposable. */

@@ -6,6 +6,7 @@ import type { Uptime } from '../../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../../checker/contract/execution.ts';
 import type { Op } from '../../../checker/history.ts';
 import { comparisonIn } from '../../../checker/quota/from-history.ts';
+import type { MechanismEvidence } from '../../../checker/quota/memory-mechanisms.ts';
 import type { PressureRecord } from '../../../checker/quota/pressure-record.ts';
 import { QUOTA_CHECKS } from '../../../checker/quota/quota.ts';
 import { type ContractSummary, RunContract } from '../../../checker/quota/run-contract.ts';
@@ -17,6 +18,7 @@ import { CheckGuard } from '../../../rules/guard.ts';
 import type { PhasesInput, PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../../../runner/phases/run-checker.ts';
 import type { VerificationWatch } from '../observe/ledger/verification-watch.ts';
+import type { MemoryWatch } from '../observe/memory/index.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 
 const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
@@ -32,9 +34,11 @@ export class RealChecker extends RunChecker {
     schemaLog: SchemaLog | undefined,
     private readonly world: RealWorld,
     private readonly verification: VerificationWatch | undefined,
+    private readonly memory: MemoryWatch | undefined,
   ) {
     super(input, schemaLog, Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0));
     this.contract = new RunContract(input);
+    this.contract.loggedActions = memory?.actions.claim;
     this.contract.onExplained = (...execution) => input.reports?.errors.explainedBy(...execution);
   }
 
@@ -82,6 +86,10 @@ export class RealChecker extends RunChecker {
     return this.contract.pressure;
   }
 
+  mechanisms(): MechanismEvidence | undefined {
+    return this.memory?.evidence(this.testsMemory);
+  }
+
   contractSummary(): ContractSummary | undefined {
     const summary = this.contract.summary(this.world.contract?.sources());
     // Another database has no quota contract, but its crashes are findings too.
@@ -90,6 +98,7 @@ export class RealChecker extends RunChecker {
 
   conclude(end: PhasesEnd): CheckResult[] {
     const uptime = this.judgeLastEvidence(end.faults);
+    this.memory?.stop();
     const unbreached = this.contract.guard.run(() => this.verification?.whyUnbreached());
     if (unbreached !== undefined) this.contract.leaveUndecided('quota.enforced', unbreached);
     return [
@@ -152,6 +161,7 @@ export class RealChecker extends RunChecker {
     const { failure } = this.world.leakGuard;
     const results = [
       ...hidden,
+      ...(this.memory?.results() ?? []),
       ...judged.map((check) =>
         check.name === 'quota.no-leak' ? withFailure(check, failure) : check,
       ),

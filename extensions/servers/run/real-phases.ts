@@ -20,6 +20,7 @@ import { observedShortfalls } from '../fault/fault-shortfalls.ts';
 import { AimedReads } from '../observe/aimed-reads/aimed-reads.ts';
 import { ClusterWatch } from '../observe/cluster/cluster-watch.ts';
 import { VerificationWatch } from '../observe/ledger/verification-watch.ts';
+import { MemoryWatch } from '../observe/memory/index.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 import { type TimestampWatch, watchTimestamps } from '../observe/timestamps/timestamp-watch.ts';
 import { TransactionJournal } from '../observe/timestamps/transaction-journal.ts';
@@ -60,7 +61,8 @@ export class RealPhases implements TargetPhases {
 
   checker(input: PhasesInput, schemaLog: SchemaLog | undefined): RealChecker {
     const { world, journal, cluster } = this;
-    const checker = new RealChecker(input, schemaLog, world, this.verification);
+    const memory = world.contract && new MemoryWatch(world, world.contract.observers, this.options);
+    const checker = new RealChecker(input, schemaLog, world, this.verification, memory);
     if (checker.timestamps && world.version.product === 'TiDB')
       this.timestamps = watchTimestamps(world, checker.timestamps, journal, cluster?.journal);
     return checker;

@@ -2,11 +2,14 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count } from '../../../base/counted.ts';
 import { totalOf } from '../../../checker/counters.ts';
+import { mechanismsIn } from '../../../checker/quota/mechanism-counts.ts';
+import { memoryCountersOf } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { countedActions } from './actions.tsx';
+import { Mechanisms } from './mechanisms.tsx';
 import { actionsChart, nodesChart } from './memory-charts.ts';
 import { MemoryCloseUp } from './memory-close-up.tsx';
 import { Verifications } from './verifications.tsx';
@@ -15,18 +18,23 @@ import { Verifications } from './verifications.tsx';
 const NOTABLE = 0.1;
 
 /** Whether memory played any part in the run. */
-export function hasMemorySection({ memory }: Run['report']): boolean {
+export function hasMemorySection({ memory, summary }: Run['report']): boolean {
+  if (mechanismsIn(memoryCountersOf(summary)?.mechanisms).length > 0) return true;
   if (memory === undefined) return false;
   const { maxConsumed = 0, quota = 0, isCulprit = false } = memory.worst ?? {};
   return isCulprit || memory.actions.length > 0 || maxConsumed > quota * NOTABLE;
 }
 
-/** The verifications, the actions taken, the memory of each node, and the worst statement. */
+/** The mechanisms, the verifications, the actions taken, the memory of each node, and the worst statement. */
 export function Memory(run: Run): JSX.Element {
   const { report, view } = run;
   const { worst } = report.memory ?? {};
   return (
     <div id="memory">
+      <Mechanisms
+        table={memoryCountersOf(report.summary)?.mechanisms}
+        isSimulated={report.summary.servers === undefined}
+      />
       <Verifications {...run} id="capacity" axis="rows" />
       <Actions {...run} />
       {worst?.isCulprit === false && <MemoryCloseUp worst={worst} view={view} />}

@@ -63,5 +63,7 @@ export class LogOnExceed extends LastAction {
     this.acted = true;
     this.hook();
     this.memory.onAction('log', tracker);
+    if (this.memory.bugs.has('mem.logCancels'))
+      throw new QuotaPanic(this.memory.quotaExceeded(), tracker.runningActions(this.limit));
   }
 }

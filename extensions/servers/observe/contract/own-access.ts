@@ -12,10 +12,11 @@ import {
 } from '../../../../checker/contract/scenario.ts';
 import { pinnedSettings } from '../../../../runner/phases/pinned-settings.ts';
 import type { RunOptions } from '../../../../runner/settings/options.ts';
-import { inSession, rowsOrNone } from '../../connect/server-queries.ts';
+import { inSession } from '../../connect/server-queries.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
 import type { OwnServer } from '../../start/servers.ts';
 import { ServerDiskUsage } from '../evidence/tracked-usage.ts';
+import { awaitRecovery, fillHeap, LEAST_LIMIT_BYTES, setGlobals } from './ballast.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 
@@ -25,15 +26,6 @@ const MIB = 2 ** 20;
 const TMP_STORAGE_BYTES = 1024 * MIB;
 export const MEMORY_BOUND_BYTES: number = 3072 * MIB;
 const MEMORY_BOUND = `tidb_server_memory_limit = '${MEMORY_BOUND_BYTES / 2 ** 30}GB'`;
-
-/** TiDB accepts no lower limit. */
-const TIGHT_LIMIT_MIB = 512;
-
-/** Below the default `max_allowed_packet`. */
-const BALLAST_MIB = 32;
-
-const MEMORY_IN_USE = 'SELECT memory_current FROM information_schema.memory_usage';
-const RECOVERY = { tries: 50, pauseMs: 100 };
 
 /** The connection of a process closes before its exit is reported. */
 const EXIT_MS = 200;
@@ -71,40 +63,24 @@ export class OwnAccess extends RealAccess {
     const stale = isEmptied ? [] : this.globals.map((one) => one.replace(/=.*/, '= DEFAULT'));
     this.globals = globals;
     this.diskUsage = new ServerDiskUsage();
-    await this.setGlobals(...stale, ...defaults, ...globals);
+    await setGlobals(this.node, ...stale, ...defaults, ...globals);
     await this.reopen();
     return isEmptied;
   }
 
-  /** An idle session fills the heap with variables, which no tracker counts and no kill frees. */
   async tightenMemoryLimit(): Promise<() => Promise<void>> {
-    const ballast = await this.node.connect();
-    const [[usedBytes] = []] = await rowsOrNone(ballast, MEMORY_IN_USE);
-    // About half of what is in use may be garbage.
-    for (let mib = Number(usedBytes) / MIB / 2; mib < TIGHT_LIMIT_MIB; mib += BALLAST_MIB) {
-      await ballast.execute(
-        `SET @ballast${Math.round(mib)} = REPEAT(SPACE(1024), ${BALLAST_MIB * 1024})`,
-      );
-    }
-    await this.setGlobals(
+    const { node } = this;
+    const ballast = await fillHeap(node, LEAST_LIMIT_BYTES);
+    await setGlobals(
+      node,
       'tidb_server_memory_limit_sess_min_size = 128',
-      `tidb_server_memory_limit = '${TIGHT_LIMIT_MIB}MB'`,
+      `tidb_server_memory_limit = '${LEAST_LIMIT_BYTES / MIB}MB'`,
     );
     return async () => {
       ballast.close();
-      await this.setGlobals(MEMORY_BOUND, 'tidb_server_memory_limit_sess_min_size = DEFAULT');
-      await this.awaitRecovery();
+      await setGlobals(node, MEMORY_BOUND, 'tidb_server_memory_limit_sess_min_size = DEFAULT');
+      await awaitRecovery(node);
     };
-  }
-
-  /** The memory arbitrator cancels every query until it has seen that there is room again. */
-  private async awaitRecovery(): Promise<void> {
-    await inSession(this.node.connect(), async (session) => {
-      for (let tries = 0; tries < RECOVERY.tries; tries++) {
-        if ((await rowsOrNone(session, MEMORY_IN_USE)).length > 0) return;
-        await sleep(RECOVERY.pauseMs);
-      }
-    });
   }
 
   /** No other client uses the server. A statement that hangs has a right to its files. */
@@ -134,12 +110,5 @@ export class OwnAccess extends RealAccess {
         message,
       },
     };
-  }
-
-  /** An older version may lack a variable. */
-  private async setGlobals(...assignments: readonly string[]): Promise<void> {
-    await inSession(this.node.connect(), async (session) => {
-      for (const assignment of assignments) await rowsOrNone(session, `SET GLOBAL ${assignment}`);
-    });
   }
 }

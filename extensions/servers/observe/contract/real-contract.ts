@@ -21,6 +21,7 @@ import { LogClaims } from './log-claims.ts';
 import { NodeObserver } from './node-observer.ts';
 import { OwnAccess } from './own-access.ts';
 import { RealAccess } from './real-access.ts';
+import { SharedAccess } from './shared-access.ts';
 import { TableJournal } from './table-journal.ts';
 
 /** A line in the unified log format that Go code wrote. TiKV's lines name a Rust file. */
@@ -95,10 +96,10 @@ export class RealContract {
     return this.watched.flatMap(({ status }) => status ?? []);
   }
 
-  /** The last server, for a search beside other clients. Its settings stay as they are. */
+  /** The last server, for a search beside other clients. */
   sharedAccess(memory: RunOptions['memory']): RealAccess {
     const { node, observer } = this.watched.at(-1) as WatchedServer;
-    return new RealAccess(node, observer, pinnedSettings(memory));
+    return new SharedAccess(node, observer, memory);
   }
 
   /** The server of a job, for a caller that runs one statement at a time. */

@@ -29,6 +29,8 @@ export interface LocalCluster {
   readonly tidbVersion: string | undefined;
   /** In the order of the simulation, so that a seed aims at the same nodes. */
   readonly nodes: Topology;
+  /** Whether only the first TiDB of those nodes is started, because PD or TiKV is missing. */
+  readonly lacksNodes: boolean;
   /** The lines that say what is being started. */
   readonly notices: readonly string[];
   /** A likely reason if they do not start. */
@@ -50,12 +52,14 @@ export function localCluster(options: ServerOptions): LocalCluster {
         `starting ${settings.tidb} × ${describe(tidb)}`,
       ]
     : [`starting ${describe(tidb)} alone, on its embedded storage${forCluster}`];
+  const lacksNodes = storage === undefined && isMemoryLedger(options);
   return {
     fileText: localFileText(binaries, settings),
     tidbVersion: tidb.version,
     notices,
     startAdvice: versionMismatch(binaries),
-    nodes: topologyOf(storage ? settings : { tidb: 1, tikv: 0, pd: 0 }),
+    nodes: topologyOf(storage || lacksNodes ? settings : { tidb: 1, tikv: 0, pd: 0 }),
+    lacksNodes,
   };
 }
 
@@ -82,13 +86,20 @@ function binariesOfBuild(options: ServerOptions, settings: LocalSettings): Binar
 }
 
 /** Memory control is all in TiDB, and commands without a case test only that. */
-function needsStorage({ case: name }: ServerOptions, settings: LocalSettings): boolean {
+function needsStorage(options: ServerOptions, settings: LocalSettings): boolean {
+  const { case: name } = options;
+  if (isMemoryLedger(options)) return false;
   if (name !== undefined && !capabilitiesOf(name).searchesMemory) return true;
   const { maxReplicas, background } = settings;
   return (
     NODE_COUNTS.some((kind) => settings[kind] !== DEFAULTS[kind]) ||
     (maxReplicas ?? background) !== undefined
   );
+}
+
+/** Such a ledger is about memory control, whichever nodes it would like to have. */
+function isMemoryLedger({ caseOverrides }: ServerOptions): boolean {
+  return caseOverrides?.memoryMix !== undefined || caseOverrides?.serverLimitProbe === 'on';
 }
 
 function rejectOutOfRange(settings: LocalSettings): void {

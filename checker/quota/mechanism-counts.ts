@@ -1,0 +1,162 @@
+/** How often each mechanism of memory control has acted, and whether it held. */
+import { count } from '../../base/counted.ts';
+import { atLeast } from '../../base/releases.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { type CheckResult, type RenderedViolation, violationsOf } from '../checker.ts';
+import { countDuringFaults } from './during-faults.ts';
+import {
+  MECHANISM_NAMES,
+  MEMORY_MECHANISMS,
+  type MechanismEvidence,
+  type MechanismName,
+  type MemoryMechanism,
+} from './memory-mechanisms.ts';
+import type { PressureRecord } from './pressure-record.ts';
+
+export type MechanismCounts = {
+  /** Statements on which it has acted; for a mechanism of a whole node, its events. */
+  readonly acted: number;
+  /** Of those, the ones during which a fault was active. */
+  readonly duringFaults: number;
+  /** Runs in which it broke a rule. */
+  readonly violated?: number;
+  /** Runs in which one of its rules was not decided, or was broken by it or by another mechanism. */
+  readonly undecided?: number;
+  /** Runs that could not have seen it act. */
+  readonly hidden?: number;
+};
+
+/** Without the mechanisms that the version lacks, or that do not concern the case. */
+export type MechanismTable = Readonly<Partial<Record<MechanismName, MechanismCounts>>>;
+
+export interface JudgedRun {
+  readonly pressure: readonly PressureRecord[];
+  readonly effectiveFaults: readonly FaultRecord[];
+  readonly checks: readonly CheckResult[];
+}
+
+export function countMechanisms(evidence: MechanismEvidence, run: JudgedRun): MechanismTable {
+  const { version, acts, isWanted, hidden = [] } = evidence;
+  const { violated, undecided } = verdictsOf(run);
+  const entries = MECHANISM_NAMES.flatMap((name) => {
+    const { matches, needsServerLimit }: MemoryMechanism = MEMORY_MECHANISMS[name];
+    const periods = matches
+      ? run.pressure.filter(({ actions }) => actions.some(matches))
+      : (acts[name] ?? []).map((atUs) => ({ fromUs: atUs, untilUs: atUs }));
+    const exists = !needsServerLimit || atLeast(version, [6, 4]);
+    if (periods.length === 0 && !violated.has(name) && !(isWanted && exists)) return [];
+    const counts: MechanismCounts = {
+      acted: periods.length,
+      duringFaults: countDuringFaults(periods, run.effectiveFaults),
+      ...(violated.has(name) && { violated: 1 }),
+      ...(undecided.has(name) && periods.length > 0 && { undecided: 1 }),
+      ...(hidden.includes(name) && { hidden: 1 }),
+    };
+    return [[name, counts]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/**
+ * Several mechanisms can share a rule. Its violation then convicts the one that alone has acted on
+ * the statement, and leaves the others undecided, because a check keeps only its first violation.
+ */
+function verdictsOf({
+  checks,
+  pressure,
+}: JudgedRun): Record<'violated' | 'undecided', Set<MechanismName>> {
+  const violated = new Set<MechanismName>();
+  const undecided = new Set<MechanismName>();
+  const blame = (candidates: readonly MechanismName[], record?: PressureRecord): void => {
+    const [culprit, other] =
+      candidates.length > 1 ? candidates.filter((name) => hasActedOn(name, record)) : candidates;
+    if (culprit !== undefined && other === undefined) violated.add(culprit);
+    for (const name of candidates) undecided.add(name);
+  };
+  for (const check of checks) {
+    if (check.verdict === 'unknown') for (const name of guardedBy(check.name)) undecided.add(name);
+    if (check.expected !== undefined) blame(guardedBy(check.name));
+    for (const violation of violationsOf(check))
+      blame(guardedBy(violation.rule), recordOf(violation, pressure));
+  }
+  // An accepted panic is no violation, but the mechanism that ended in it has not held.
+  for (const record of pressure.filter(({ outcome }) => outcome === 'panicked'))
+    for (const name of guardedBy('quota.no-panic'))
+      if (hasActedOn(name, record)) violated.add(name);
+  return { violated, undecided };
+}
+
+/** The mechanisms with this rule, with a part of it, or with the check of which it is a part. */
+function guardedBy(id: string): MechanismName[] {
+  const overlaps = (rule: string): boolean =>
+    `${rule}.`.startsWith(`${id}.`) || id.startsWith(`${rule}.`);
+  return MECHANISM_NAMES.filter((name) => MEMORY_MECHANISMS[name].rules.some(overlaps));
+}
+
+function hasActedOn(name: MechanismName, record: PressureRecord | undefined): boolean {
+  const { matches }: MemoryMechanism = MEMORY_MECHANISMS[name];
+  return record?.actions.some(matches ?? (({ action }) => action === 'kill')) === true;
+}
+
+/** A client knows when it sent the statement, which is before the server began it. */
+function recordOf(
+  { evidence, atUs = Infinity }: RenderedViolation,
+  pressure: readonly PressureRecord[],
+): PressureRecord | undefined {
+  const { connection, beganUs } = evidence?.statement ?? {};
+  if (beganUs === undefined) return undefined;
+  return pressure.find(
+    (one) => one.connection === connection && one.fromUs >= beganUs && one.fromUs <= atUs,
+  );
+}
+
+export type MechanismVerdict =
+  | 'held'
+  | 'violated'
+  | 'not decided'
+  | 'did not arise'
+  | 'not visible';
+
+export function verdictOfMechanism({
+  acted,
+  violated,
+  undecided,
+  hidden,
+}: MechanismCounts): MechanismVerdict {
+  if (violated) return 'violated';
+  if (acted === 0) return hidden ? 'not visible' : 'did not arise';
+  return undecided ? 'not decided' : 'held';
+}
+
+/** The entries of a table, in the order of the mechanisms. */
+export function mechanismsIn(
+  table: MechanismTable = {},
+): (readonly [MechanismName, MechanismCounts])[] {
+  return MECHANISM_NAMES.flatMap((name) => (table[name] ? [[name, table[name]] as const] : []));
+}
+
+/** `9 of 14 mechanisms held, 5 did not arise`; undefined if none has acted. */
+export function summarizeMechanisms(table: MechanismTable | undefined): string | undefined {
+  const all = mechanismsIn(table);
+  const namesOf = (verdict: MechanismVerdict): MechanismName[] =>
+    all.filter(([, counts]) => verdictOfMechanism(counts) === verdict).map(([name]) => name);
+  const violated = namesOf('violated');
+  if (violated.length === 0 && all.every(([, { acted }]) => acted === 0)) return undefined;
+  const others = (['not decided', 'not visible', 'did not arise'] as const).flatMap((verdict) => {
+    const { length } = namesOf(verdict);
+    return length === 0 ? [] : `${length} ${verdict}`;
+  });
+  const held = `${namesOf('held').length} of ${all.length} mechanisms held`;
+  const broken = violated.length === 0 ? [] : [`${violated.join(' and ')} did not`];
+  return [held, ...broken, ...others].join(', ');
+}
+
+/** One line for each mechanism that has acted: `sort-spill held: 12, 3 during a fault`. */
+export function describeMechanisms(table: MechanismTable | undefined): string[] {
+  return mechanismsIn(table)
+    .filter(([, { acted, violated }]) => acted > 0 || violated)
+    .map(([name, counts]) => {
+      const times = `acted ×${count(counts.acted)}, during a fault ×${count(counts.duringFaults)}`;
+      return `${name}: ${verdictOfMechanism(counts)}; ${times}`;
+    });
+}
