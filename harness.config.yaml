@@ -51,6 +51,31 @@ scenarios:
     cluster: { scale: 1/1024 }
     ledger: { accounts: 1500, transfers-per-second: 4, age: 30s }
 
+  # Each mechanism of TiDB's memory control must act and hold, under kills, shuffles and skews.
+  memory-control:
+    case: ledger
+    run-time: 90s
+    runs: 3  # seeds of each combination
+    cluster: { tidb: 1, scale: 1/256 }
+    ledger:
+      accounts: 3000
+      concurrency: 4
+      transfers-per-second: 4
+      memory-mix: sort=1,join=1,merge-join=1,aggregate=1,distinct=1,write=1
+      server-limit-probe: on
+    memory: { quota: 2MB, tmp-storage-quota: 256KB, rate-limit-action: on }
+    matrix:
+      memory.oom-action: [cancel, log]
+      memory.executor-concurrency: [2, 1]  # with one worker, TiDB uses other operators
+    plan:
+      - { at: 0s, until: 90s, fault: scheduler, target: pd, parameters: { scheduler: shuffle-leader-scheduler } }
+      - { at: 5s, until: 8s, every: 40s, fault: kill, target: random-tikv }
+      - { at: 10s, until: 30s, every: 40s, fault: skew, target: tidb-0, parameters: { offsetUs: 150ms } }
+      - { at: 35s, until: 36s, fault: pause, target: tidb-0 }
+      - { at: 80s, until: 82s, during: spill, fault: kill, target: tidb-0 }
+    require: [cancel, log, rate-limit, sort-spill, merge-join-spill, hash-join-spill, hash-agg-spill,
+      tmp-storage-limit, server-limit, victim-choice, gc-trigger, memory-alarm, memory-usage, ops-history]
+
   # The version of that issue must panic, which shows that a panic would be noticed.
   known-panic:
     case: ledger

@@ -53,25 +53,37 @@ export const READ_QUERIES = {
 
 export type ReadKind = keyof typeof READ_QUERIES;
 
-const READ_KINDS = Object.keys(READ_QUERIES) as ReadKind[];
+/** `write` is an INSERT that is rolled back, and so fills only the transaction's write buffer. */
+export type MixKind = ReadKind | 'write';
+
+const MIX_KINDS = [...Object.keys(READ_QUERIES), 'write'] as MixKind[];
+
+export const WRITTEN_ROWS = 200;
+
+/** Its accounts are not those of the ledger. */
+export function largeInsert(hint = ''): string {
+  const rows = Array.from({ length: WRITTEN_ROWS }, (_, i) => `(${i}, 0, 'unused${i}', 0, 0)`);
+  const columns = 'posting_group_id, amount, account_id, causality_id, balance';
+  return `INSERT ${hint}INTO ledger_accounts (${columns}) VALUES ${rows.join(', ')}`;
+}
 
 export function responsesOf(kind: ReadKind): PossibleResponses {
   return { rows: kind === 'sort' ? { least: 1, most: Number.POSITIVE_INFINITY } : ONE_ROW };
 }
 
 /** Relative weight of each kind of query; at least one is positive. */
-export type MemoryMix = Readonly<Partial<Record<ReadKind, number>>>;
+export type MemoryMix = Readonly<Partial<Record<MixKind, number>>>;
 
 const WEIGHT_MAX = 1000;
 const PART = /^([a-z-]+)=(\d{1,4})$/;
 
 /** Parses `sort=2,join=1`; omitted kinds get weight 0. Returns undefined for invalid input. */
 export function parseMemoryMix(text: string): MemoryMix | undefined {
-  const mix: Partial<Record<ReadKind, number>> = { sort: 0, join: 0, aggregate: 0, distinct: 0 };
+  const mix: Partial<Record<MixKind, number>> = { sort: 0, join: 0, aggregate: 0, distinct: 0 };
   const named = new Set<string>();
   for (const part of text.split(',')) {
     const [, name, digits] = PART.exec(part.trim()) ?? [];
-    const kind = READ_KINDS.find((known) => known === name);
+    const kind = MIX_KINDS.find((known) => known === name);
     const weight = Number(digits);
     if (kind === undefined || named.has(kind) || weight > WEIGHT_MAX) return undefined;
     named.add(kind);
@@ -81,8 +93,8 @@ export function parseMemoryMix(text: string): MemoryMix | undefined {
 }
 
 /** The kinds with a positive weight. */
-export function kindsOf(mix: MemoryMix): ReadKind[] {
-  return READ_KINDS.filter((kind) => mix[kind]);
+export function kindsOf(mix: MemoryMix): MixKind[] {
+  return MIX_KINDS.filter((kind) => mix[kind]);
 }
 
 export function formatMemoryMix(mix: MemoryMix): string {
@@ -91,9 +103,9 @@ export function formatMemoryMix(mix: MemoryMix): string {
     .join(',');
 }
 
-export function sampleKind(mix: MemoryMix, nextInt: (bound: number) => number): ReadKind {
+export function sampleKind(mix: MemoryMix, nextInt: (bound: number) => number): MixKind {
   let left = nextInt(totalOf(mix));
-  for (const kind of READ_KINDS) {
+  for (const kind of MIX_KINDS) {
     left -= mix[kind] ?? 0;
     if (left < 0) return kind;
   }
@@ -101,5 +113,5 @@ export function sampleKind(mix: MemoryMix, nextInt: (bound: number) => number): 
 }
 
 function totalOf(mix: MemoryMix): number {
-  return READ_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0);
+  return MIX_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0);
 }

@@ -2,7 +2,14 @@
 import { count } from '../../base/counted.ts';
 import { atLeast } from '../../base/releases.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
-import { type CheckResult, type RenderedViolation, violationsOf } from '../checker.ts';
+import {
+  type CheckResult,
+  type ExpectedViolation,
+  type RenderedViolation,
+  violationsOf,
+} from '../checker.ts';
+import type { ContractFinding } from '../contract/finding.ts';
+import { ROW_CONTAINER } from '../contract/operators.ts';
 import { countDuringFaults } from './during-faults.ts';
 import {
   MECHANISM_NAMES,
@@ -33,7 +40,11 @@ export interface JudgedRun {
   readonly pressure: readonly PressureRecord[];
   readonly effectiveFaults: readonly FaultRecord[];
   readonly checks: readonly CheckResult[];
+  /** Only on real servers. Unlike the checks, they hold every violation of their rules. */
+  readonly findings?: readonly JudgedFinding[] | undefined;
 }
+
+export type JudgedFinding = Pick<ContractFinding, 'signature' | 'rule' | 'parts' | 'count'>;
 
 export function countMechanisms(evidence: MechanismEvidence, run: JudgedRun): MechanismTable {
   const { version, acts, isWanted, hidden = [] } = evidence;
@@ -64,6 +75,7 @@ export function countMechanisms(evidence: MechanismEvidence, run: JudgedRun): Me
 function verdictsOf({
   checks,
   pressure,
+  findings = [],
 }: JudgedRun): Record<'violated' | 'undecided', Set<MechanismName>> {
   const violated = new Set<MechanismName>();
   const undecided = new Set<MechanismName>();
@@ -75,15 +87,42 @@ function verdictsOf({
   };
   for (const check of checks) {
     if (check.verdict === 'unknown') for (const name of guardedBy(check.name)) undecided.add(name);
-    if (check.expected !== undefined) blame(guardedBy(check.name));
+    const isListed = (one: ExpectedViolation): boolean =>
+      findings.some(({ signature }) => signature === one.signature);
+    if (check.expected?.every(isListed) === false) blame(guardedBy(check.name));
     for (const violation of violationsOf(check))
-      blame(guardedBy(violation.rule), recordOf(violation, pressure));
+      if (!findings.some(({ rule }) => rule === violation.rule))
+        blame(guardedBy(violation.rule), recordOf(violation, pressure));
   }
+  const panicked = pressure.filter(({ outcome }) => outcome === 'panicked');
+  for (const finding of withoutRecordedPanics(findings, panicked.length))
+    blame(suspectsOf(finding));
   // An accepted panic is no violation, but the mechanism that ended in it has not held.
-  for (const record of pressure.filter(({ outcome }) => outcome === 'panicked'))
+  for (const record of panicked)
     for (const name of guardedBy('quota.no-panic'))
       if (hasActedOn(name, record)) violated.add(name);
   return { violated, undecided };
+}
+
+/** If each session panic has a record, those say which mechanisms ended in one. */
+function withoutRecordedPanics(
+  findings: readonly JudgedFinding[],
+  recorded: number,
+): readonly JudgedFinding[] {
+  const panics = findings.filter(({ parts }) => parts.kind === 'session panic');
+  const total = panics.reduce((sum, finding) => sum + finding.count, 0);
+  return total > recorded ? findings : findings.filter((finding) => !panics.includes(finding));
+}
+
+/** A finding that names its operators clears the spills of all others. */
+function suspectsOf({ rule, parts: { suspects = [] } }: JudgedFinding): MechanismName[] {
+  return guardedBy(rule).filter((name) => {
+    const { operator }: MemoryMechanism = MEMORY_MECHANISMS[name];
+    if (operator === undefined || suspects.length === 0) return true;
+    return (
+      suspects.includes(operator) || (suspects.includes(ROW_CONTAINER) && operator !== 'HashAgg')
+    );
+  });
 }
 
 /** The mechanisms with this rule, with a part of it, or with the check of which it is a part. */

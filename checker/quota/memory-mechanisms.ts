@@ -12,6 +12,8 @@ export interface MemoryMechanism {
   readonly rules: readonly RuleId[];
   /** Whether an action of a statement is its work. Absent for a mechanism of a whole node. */
   readonly matches?: (action: PressureAction) => boolean;
+  /** Of a spill: whose it is. */
+  readonly operator?: string;
   /** TiDB has it from v6.4. */
   readonly needsServerLimit?: true;
   /** What the log and the tables of a real TiDB cannot show. */
@@ -23,6 +25,7 @@ const PANICS: readonly RuleId[] = ['quota.no-panic', 'quota.clean-cancel'];
 function spillOf(name: string): MemoryMechanism {
   return {
     title: `${name} spills`,
+    operator: name,
     rules: [
       'quota.same-answer',
       'ledger.same-answer',

@@ -22,6 +22,7 @@ import type { CheckResult, VerdictKind } from '../checker.ts';
 import type { Counters } from '../counters.ts';
 import type { Figure } from '../figures.ts';
 import type { Op } from '../history.ts';
+import type { JudgedFinding } from '../quota/mechanism-counts.ts';
 import type { MechanismEvidence } from '../quota/memory-mechanisms.ts';
 import type { PressureRecord } from '../quota/pressure-record.ts';
 import type { Downtime, RecoveryPeriod } from '../recovery/summary.ts';
@@ -85,6 +86,7 @@ export interface RunFacts {
   /** Absent unless the servers are TiDB. */
   readonly mechanisms?: MechanismEvidence | undefined;
   readonly checks: readonly CheckResult[];
+  readonly findings?: readonly JudgedFinding[] | undefined;
   readonly errors: ErrorSummary | undefined;
   readonly recovery: readonly RecoveryPeriod[];
   readonly measured: PerformanceSamples;

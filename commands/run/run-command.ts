@@ -1,4 +1,3 @@
-import { noteOnIssueCommand } from '../reproduce/issue-32624.ts';
 import { count } from '../../base/counted.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
@@ -22,6 +21,7 @@ import { addToIndex, startIndex } from '../../runner/soak/results-folder/write-i
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { StoreError } from '../../runner/store/store-error.ts';
 import { pasteable } from '../flags/pasteable.ts';
+import { noteOnIssueCommand } from '../reproduce/issue-32624.ts';
 import { confirmPressure } from '../shared/confirm.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
 import { Interrupt } from '../shared/interrupt.ts';

@@ -67,6 +67,7 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
     pressure,
     mechanisms: result.mechanisms,
     checks: result.checks,
+    findings: result.contract?.findings,
     errors,
     recovery,
     measured: composeMeasurements({

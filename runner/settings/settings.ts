@@ -338,7 +338,7 @@ export const SETTINGS = {
   memoryMix: one(
     'ledger.memory-mix',
     MEMORY_MIX,
-    'ledger: add memory-intensive readers; weights of sort, join, merge-join, aggregate, distinct',
+    'ledger: add heavy clients; weights of sort, join, merge-join, aggregate, distinct, write',
   ),
   quotaProbe: one('ledger.quota-probe', SWITCH, 'exceed a memory quota on purpose'),
   serverLimitProbe: one(

@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest';
+import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
+import { Collector } from '../../../../rules/collector.ts';
+import { LoggedActions } from './logged-actions.ts';
+
+const HEAD = '[2025/01/05 14:13:01.000 +00:00] [INFO]';
+
+/** As v8.5.3 writes it. */
+function containerSpill(quota: number): string {
+  return `${HEAD} [row_container.go:441] ["memory exceeds quota, spill to disk now."] [consumed=5000] [quota=${quota}]`;
+}
+
+function execution(sql: string, quotaBytes: number): ExecutionRecord {
+  return { sql, quotaBytes, ending: 'spilled' } as ExecutionRecord;
+}
+
+describe('the actions in the log of a real TiDB', () => {
+  it('go to the statement with their quota, once', () => {
+    const actions = new LoggedActions(new Collector());
+    actions.read(containerSpill(4096), 'tidb-0', 5);
+    const join = execution('SELECT /*+ MERGE_JOIN(a, b) */ 1', 4096);
+    expect(actions.claim({ ...join, quotaBytes: 1024 }, 0, 9)).toEqual([]);
+    expect(actions.claim(join, 6, 9)).toEqual([]);
+    expect(actions.claim(join, 0, 9)).toEqual([
+      { atUs: 5, action: 'spill', reason: 'quota', operator: 'MergeJoin' },
+    ]);
+    expect(actions.claim(join, 0, 9)).toEqual([]);
+  });
+
+  it('name no operator for a row container that could belong to several', () => {
+    const actions = new LoggedActions(new Collector());
+    actions.read(containerSpill(4096), 'tidb-0', 5);
+    const both = { ...execution('SELECT 1', 4096), operators: ['HashJoin', 'MergeJoin'] };
+    expect(actions.claim(both, 0, 9)).toMatchObject([{ action: 'spill', operator: undefined }]);
+  });
+});
