@@ -29,10 +29,12 @@ scenarios:
     for: 7m                   # wall time
     max-unknown: 5%
 
-  # Each seed chooses its own faults, and the age of its table.
+  # Each seed chooses its own faults. The verification spills for hours before it is cancelled.
   long-ledger:
     case: ledger
     run-time: 6h
+    ledger: { age: 0s }
+    memory: { executor-concurrency: 5 }
     require: [spill, cancel]
     for: 12m
     max-unknown: 5%  # outages can leave 15 minutes without a verification

@@ -19,9 +19,6 @@ const NAME_CHARS = 30;
 const SCENARIOS = /^scenarios:\n/m;
 const EXPECTED = /^# Failures that are shown.*\nexpected-findings:\n/m;
 
-/** This scenario, with its comment, also suits real servers. */
-const MEMORY_CONTROL = /^ {2}#.*\n {2}memory-control:\n(?:.+\n)+\n/m;
-
 const LOCAL_SCENARIOS = `  # The memory search and the other cases, in turn.
   all-cases:
     case: all
@@ -52,12 +49,11 @@ export function localConfig(cases: readonly OwnCase[], out: string): string {
   const template = simulatedConfig([], DEFAULTS.out);
   const [introduction] = template.split(SCENARIOS);
   const [expected] = EXPECTED.exec(template) ?? [];
-  const [memoryControl] = MEMORY_CONTROL.exec(template) ?? [];
   return [
     introduction,
     'target: local  # real PD, TiKV and TiDB: those on the PATH, or else the newest of TiUP\n',
     outLine(out),
-    `\nscenarios:\n${ownScenarios(cases)}${memoryControl}${LOCAL_SCENARIOS}`,
+    `\nscenarios:\n${ownScenarios(cases)}${LOCAL_SCENARIOS}`,
     `${expected}  - ${KNOWN_DEFECTS}\n`,
   ].join('');
 }

@@ -78,7 +78,7 @@ export const COLUMNS: readonly ScenarioColumn[] = [
     expected: 'invalid',
   },
   {
-    title: 'v8.5.0, the same table',
+    title: 'v8.5.0 with the same table',
     settings: { profile: 'v8.5.0', primaryKey: 'nonclustered' },
     expected: 'valid',
   },

@@ -94,7 +94,7 @@ describe('the issue is reproduced', () => {
     expect(brief).toEqual([
       expect.stringMatching(/^✓ reproduced/),
       'simulated TiDB v5.5.0-nightly is invalid: cause of invalid',
-      'simulated TiDB v8.5.0, the same table is valid: cause of valid',
+      'simulated TiDB v8.5.0 with the same table is valid: cause of valid',
       'simulated TiDB v8.5.0 as it ships is valid: cause of valid',
       'report: a.html',
       'Open the report: npx wavetank report',
@@ -156,6 +156,6 @@ describe('the issue is reproduced', () => {
 describe('the quick scenario', () => {
   test('is not reproduced unless the new version both spills and cancels', async () => {
     const { differences } = await outcome(PANIC, CALM, [], quickScenario({}));
-    expect(differences).toEqual(['v8.5.0, the same table: no statement had to spill']);
+    expect(differences).toEqual(['v8.5.0 with the same table: no statement had to spill']);
   });
 });

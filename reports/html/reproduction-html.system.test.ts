@@ -48,7 +48,7 @@ describe('the page of a reproduction', () => {
         const versions = page.locator('#tab-summary article');
         expect(await versions.locator('h2').allTextContents()).toEqual([
           'v5.5.0-nightly',
-          'v8.5.0, the same table',
+          'v8.5.0 with the same table',
         ]);
         expect(await versions.getByText('as expected').count()).toBe(2);
         const [failed, passed] = await versions.locator('.what').allTextContents();

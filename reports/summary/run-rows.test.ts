@@ -61,7 +61,7 @@ test('six valid hours say in words what was shown, and what was not checked', ()
     '             it spilled 13 times, and was cancelled 19 times',
     'faults       63 injected; the longest downtime was 46 s, when PD was paused',
     'recovery     ✓ throughput returned after the faults',
-    'not checked  server-limit (needs --server-memory-limit=1MB);',
+    'not checked  server-limit (needs --server-limit-probe=on);',
     '             long-outage (needs --nemesis=kill_tikv_1node_5min --run-time=6m)',
   ]);
 });

@@ -17,7 +17,7 @@ export function sampleReproduction(): ReproductionPageData {
       command: bad.replayCommand,
     },
     {
-      title: 'v8.5.0, the same table',
+      title: 'v8.5.0 with the same table',
       expected: 'valid',
       trouble: '',
       summary: good.summary,
