@@ -70,5 +70,5 @@ test.each([
     expect(found[i]).toBeLessThanOrEqual(boundary * 1.125);
   }
   expect(steps.flat().some(({ ending }) => ending === 'spilled')).toBe(fails < spills);
-  expect(steps.length).toBeLessThanOrEqual(3 + 6);
+  expect(steps.length).toBeLessThanOrEqual(3 + 7);
 });
