@@ -118,7 +118,10 @@ function some(n: number, outcome: string): string[] {
 }
 
 /** The periods during which a fault was active. One pass over both, since a long run has many. */
-function countDuringFaults(periods: readonly Period[], faults: readonly FaultRecord[]): number {
+export function countDuringFaults(
+  periods: readonly Period[],
+  faults: readonly FaultRecord[],
+): number {
   const byStart = faults.toSorted((a, b) => b.atUs - a.atUs);
   let latestEndUs = Number.NEGATIVE_INFINITY;
   let count = 0;

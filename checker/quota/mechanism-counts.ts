@@ -10,7 +10,7 @@ import {
 } from '../checker.ts';
 import type { ContractFinding } from '../contract/finding.ts';
 import { ROW_CONTAINER } from '../contract/operators.ts';
-import { countDuringFaults } from './during-faults.ts';
+import { countDuringFaults } from './breach-counts.ts';
 import {
   MECHANISM_NAMES,
   MEMORY_MECHANISMS,
