@@ -196,7 +196,8 @@ export class ActiveRun {
       if (isStopping || obstacle !== undefined) {
         this.stopped = true;
         const interrupted = obstacle === undefined;
-        box.ending ??= { ...this.aborted(obstacle ?? 'interrupted', name), interrupted };
+        const reason = obstacle ?? observer.stoppedBy?.() ?? 'interrupted';
+        box.ending ??= { ...this.aborted(reason, name), interrupted };
       }
       const timeoutUs = PHASE_TIMEOUT_US + PHASE_TIMEOUT_SHARE * fromUs;
       const isOverdue = cluster.nowUs() > phase.untilUs + timeoutUs;

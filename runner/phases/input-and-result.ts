@@ -121,6 +121,8 @@ export interface Observer {
   step(state: RunState): unknown;
   /** Whether the run should be aborted now, without its final reads. */
   stopping(): boolean;
+  /** What aborts it, unless that is an interrupt. */
+  stoppedBy?(): string | undefined;
   /** Why the workload should end now, if it should. The run then heals and checks as usual. */
   finishing?(): EarlyEndReason | undefined;
   /** Called when the workload ends early. */

@@ -11,6 +11,7 @@ import { limitGarbage } from './compiler.ts';
 import type { LiveReport } from './live-report.ts';
 import type { Progress } from './progress.ts';
 import { measureResources, type Shortage, shortageOf } from './resources.ts';
+import { isCutOff, type TimeLimit } from './time-limit.ts';
 
 /** Time between two flushes of buffered output to the operating system; wall ms. */
 const FLUSH_MS = 100;
@@ -22,6 +23,8 @@ export interface RunControl extends Pick<Observer, 'stopping' | 'finishing'> {
   readonly progress: Progress;
   /** The workload ends once it has run for this wall time, in ms. */
   readonly wallLimitMs?: number | undefined;
+  /** `stopping` must be true once that cuts the run off. */
+  readonly timeLimit?: TimeLimit | undefined;
 }
 
 /** Connects a simulation to its files, to the wall clock and to the resources of the machine. */
@@ -65,6 +68,10 @@ export class RunObserver implements Observer {
 
   stopping(): boolean {
     return this.control.stopping();
+  }
+
+  stoppedBy(): string | undefined {
+    return isCutOff(this.control.timeLimit) ? 'cut off for exceeding --for' : undefined;
   }
 
   finishing(): EarlyEndReason | undefined {

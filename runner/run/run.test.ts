@@ -87,6 +87,14 @@ describe('a run', () => {
     expect(readdirSync(unknown.runDir)).toContain('report.json');
   });
 
+  test('that its time limit cuts off says so, not that it was interrupted', async () => {
+    const timeLimit = { dueMs: 0, cutOffMs: 0 };
+    const request = { options, out, progress: SILENT, timeLimit };
+    const { summary } = await run({ ...request, stopping: () => true });
+    expect(summary.verdict).toBe('unknown');
+    expect(summary.cause).toMatch(/^cut off for exceeding --for in the setup phase/);
+  });
+
   test('that is interrupted is unknown, and everything up to then is written', async () => {
     const { summary } = await runHere(midway());
     expect(summary).toMatchObject({ verdict: 'unknown', exitCode: 3 });

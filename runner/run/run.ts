@@ -19,7 +19,6 @@ import { LiveReport } from './live-report.ts';
 import { type Loaded, loadDefinitions } from './load-definitions.ts';
 import { openRun, type RunPlacement } from './open-run.ts';
 import { RunObserver } from './run-observer.ts';
-import type { TimeLimit } from './time-limit.ts';
 
 /**
  * The runner brings a case, a nemesis and a cluster together.
@@ -43,8 +42,6 @@ import type { TimeLimit } from './time-limit.ts';
 /** A run on Node: its options, its folder and its listeners. */
 export interface NodeRunRequest extends ExplainRequest, RunPlacement {
   readonly options: RunOptions;
-  /** `stopping` must be true once that cuts the run off. */
-  readonly timeLimit?: TimeLimit | undefined;
   /** Rewrites the report every few seconds while the run goes on, not only after a violation. */
   readonly isLive?: boolean;
   /** Writes no report if the run is valid, for a caller that then deletes the folder. */
