@@ -136,7 +136,6 @@ export interface Headline {
 export type EarlyEndReason =
   | 'wall-time'
   | 'stop-at'
-  | 'kill'
   | 'panic'
   | 'interrupt'
   | 'memory'
@@ -147,7 +146,7 @@ export type EarlyEndReason =
 export interface EarlyEnd {
   /**
    * Planned: `wall-time` (`--for`), `stop-at` or `panic` (`--on-panic=finish`). Not planned:
-   * `interrupt`, `kill`, or a shortage of `memory`, of `disk` space or of room for more `faults`.
+   * `interrupt`, or a shortage of `memory`, of `disk` space or of room for more `faults`.
    */
   readonly reason: EarlyEndReason;
   /** Virtual time since the safety phase began. */

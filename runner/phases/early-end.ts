@@ -22,7 +22,6 @@ const MEANINGS: Readonly<Record<EarlyEndReason, Meaning>> = {
     text: 'the workload ended when its wall time was over (--for or --until-failure)',
   },
   'stop-at': { isPlanned: true, text: 'the workload ended at the given time (--stop-at)' },
-  kill: { isPlanned: false, text: 'the run was killed' },
   panic: {
     isPlanned: true,
     text: 'the workload ended at the first session panic (--on-panic=finish)',

@@ -60,7 +60,7 @@ export async function rerun(
   };
 }
 
-/** A run that is unknown because it was cut short covers no more when it is repeated. */
+/** A run that was killed, or is unknown because it was cut short, covers no more when it is repeated. */
 export function stopReasonOf({
   summary,
   state,
@@ -68,9 +68,8 @@ export function stopReasonOf({
   | EarlyEndReason
   | undefined {
   const { verdict, endedEarly } = summary;
-  if (endedEarly === undefined && state === 'killed') return 'kill';
-  const isUnplanned = verdict === 'unknown' || endedEarly?.reason === 'kill';
-  return isUnplanned ? (endedEarly?.reason ?? 'interrupt') : undefined;
+  const isCutShort = verdict === 'unknown' || state === 'killed';
+  return isCutShort ? (endedEarly?.reason ?? 'interrupt') : undefined;
 }
 
 /** Compares the checks of a new run with the result of a saved one. */
