@@ -104,6 +104,11 @@ export async function runCommand(
     progress.done();
     interrupt.dispose();
   });
+  return conclude(report, flags, out);
+}
+
+/** Prints the result, lists it in the store, and returns its exit code. */
+function conclude(report: RunReport, flags: RunCommandFlags, out: string): number {
   for (const warning of report.summary.warnings ?? []) warn(warning);
   printResult(flags, report.summary, (look) => renderText(report, look));
   writeGithubNote(githubNoteOfRun(report));

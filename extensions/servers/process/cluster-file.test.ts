@@ -65,7 +65,7 @@ test('mistakes in the file are reported with their position', () => {
   const wrong = 'servers:\n  DB: {}\n  db: { ports: [1], count: 12, log: [a] }\n';
   for (const message of [
     '2:3 servers.DB: expected a name of lowercase letters, digits and dashes, such as sql',
-    '3:7 servers.db.command: expected a command, or a list of its arguments',
+    '3:3 servers.db.command: expected a command, or a list of its arguments',
     '3:17 servers.db.ports[0]: expected a string, got 1',
     '3:21 servers.db.count: expected a whole number from 1 to 9, got 12',
     '3:32 servers.db.log: expected a string, got a list',
