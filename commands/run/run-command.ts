@@ -14,6 +14,7 @@ import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { type Progress, progressOn, SILENT } from '../../runner/run/progress.ts';
 import { isCutOff, timeLimitOf } from '../../runner/run/time-limit.ts';
 import { warn } from '../../runner/run/warn.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
 import { portable } from '../../runner/settings/project-path.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import { targetOf } from '../../runner/settings/target.ts';
@@ -57,9 +58,7 @@ export async function runCommand(
   const shown =
     flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs, hasBase);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
-  progress.say(`${portable(options).case}, seed ${options.seed}`);
-  const note = targetOf(options).isSimulated ? noteOnIssueCommand(options) : undefined;
-  if (note !== undefined) progress.say(note);
+  for (const line of firstLines(options)) progress.say(line);
   if (isLarge) progress.say(`loading ${count(rows)} ${ledgerAgeUs ? 'rows' : 'accounts'}`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../../runner/run/run.ts');
@@ -126,4 +125,9 @@ function reportingToSupervisor(progress: Progress): Progress {
       progress.update(state);
     },
   };
+}
+
+function firstLines(options: RunOptions): string[] {
+  const note = targetOf(options).isSimulated ? noteOnIssueCommand(options) : undefined;
+  return [`${portable(options).case}, seed ${options.seed}`, note ?? []].flat();
 }

@@ -51,7 +51,7 @@ export async function supportedByServers(
     return { ...supported, ...(await askServers(target, plan, { ...start, options })), ...rest };
 
   // A local cluster takes a minute to start, and its files and binaries tell all that is needed.
-  rejectImpossibleFaults(target, plan);
+  if (!target.lacksNodes) rejectImpossibleFaults(target, plan);
   await checkBase(options, { say: start.say, stopping: () => false });
   const { excludedNemeses: notInMix } = options;
   return {
