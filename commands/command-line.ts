@@ -17,9 +17,9 @@ import { HELP_ALL, pageOf } from './help/help.ts';
 import { planCommand } from './plan/plan-command.ts';
 import { buildProgram } from './program.ts';
 import { replayCommand } from './replay/replay-command.ts';
+import { addNightNote } from './report/nights/night-notes.ts';
 import { runCommand } from './run/run-command.ts';
 import { isSupervised } from './run/supervised-run.ts';
-import { addNightNote } from './shared/night-notes.ts';
 import { print } from './shared/output.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { soak } from '../../runner/soak/execution/soak.ts';
 import { SILENT_SOAK } from '../../runner/soak/execution/soak-progress.ts';
 import { SoakFolder, type SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { callsIn, type FakeRun, fakeWorker } from '../../testing/commands/fake-worker.ts';
@@ -161,4 +162,29 @@ test('a worker exits on SIGTERM while Redis is unreachable', { timeout: 60_000 }
   await setTimeout(300);
   worker.kill();
   expect((await worker).exitCode).toBe(0);
+});
+
+test('a worker runs each seed with the settings of its scenario', async () => {
+  const cwd = join(folder, 'scenarios');
+  mkdirSync(cwd);
+  const config = `run-time: 1s
+nemesis: none
+scenarios:
+  banks: { case: bank, matrix: { cluster.tikv: [3, 4] } }
+  registers: { case: register, require: [faults] }
+`;
+  writeFileSync(join(cwd, 'harness.config.yaml'), config);
+  const queue = `--queue=redis://127.0.0.1:${redis.port}`;
+  for (const machine of machines) machine.kill('SIGKILL');
+  machines.push(spawn(process.execPath, [PROGRAM, 'worker', queue], { cwd, stdio: 'ignore' }));
+  const hashesAndVerdicts = async (name: string, ...flags: string[]) => {
+    const args = [PROGRAM, 'soak', '--json', `--folder=${name}`, ...flags];
+    const { stdout } = await execa(process.execPath, args, { cwd, reject: false });
+    const { scenarios }: SoakReport = JSON.parse(stdout);
+    const results = readResultsLog(join(cwd, name, 'ledger.ndjson'));
+    return [results.map(({ hash }) => hash), scenarios?.map(({ verdict }) => verdict)];
+  };
+  const queued = await hashesAndVerdicts('queued', queue);
+  expect(queued[1]).toEqual(['valid', 'unknown']);
+  expect(queued).toEqual(await hashesAndVerdicts('local'));
 });

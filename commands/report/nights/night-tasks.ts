@@ -10,10 +10,10 @@ import { limitSize } from '../../../runner/soak/results-folder/limit-size.ts';
 import { pruneSoaks } from '../../../runner/soak/results-folder/prune.ts';
 import { isForeign } from '../../../runner/store/claim/own-files.ts';
 import { writeGithubNote, writeStepOutputs } from '../../shared/github-output.ts';
-import { addNightNote } from '../../shared/night-notes.ts';
 import type { ReportFlags } from '../report-options.ts';
 import { type Notify, writePage } from '../write-page.ts';
 import { baseOfNight, recordPassedNight } from './last-passed.ts';
+import { addNightNote } from './night-notes.ts';
 import { textOfNight } from './night-text.ts';
 import { readNight } from './read-night.ts';
 

@@ -14,7 +14,7 @@ import { indexSoak } from '../../../runner/soak/results-folder/read-store.ts';
 import { readSoak } from '../../../runner/soak/state/read-soak.ts';
 import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { versions } from '../../../runner/store/version.ts';
-import { type NightNote, readNightNotes } from '../../shared/night-notes.ts';
+import { type NightNote, readNightNotes } from './night-notes.ts';
 
 export interface NightSoak {
   readonly name: string;

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ifPossible } from '../../base/if-possible.ts';
+import { ifPossible } from '../../../base/if-possible.ts';
 
 export interface NightNote {
   /** `error`: a soak ended without a result. */
