@@ -7,8 +7,11 @@ import { NEMESES } from '../../nemesis/index.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
-import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import { batchesOf } from '../../runner/soak/execution/batches.ts';
+import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
+import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { GENERATOR_VERSION } from '../../runner/soak/swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { buildProgram } from '../program.ts';
@@ -80,9 +83,15 @@ describe('bad input is refused with a one-line message', () => {
   });
 });
 
+function timeoutOf(request: ResolvedSoak): number | undefined {
+  const log = new ResultsLog(request.folder.file(SOAK_FILES.results));
+  return batchesOf(request, log, new SoakSummary())[0]?.timeoutMs;
+}
+
 describe('the plan of a soak', () => {
   test('without flags generates every setting and the case, from every nemesis', async () => {
-    const { folder: soak, seeds, timeoutMs, forMs } = await here('');
+    const request = await here('');
+    const { folder: soak, seeds, forMs } = request;
     const swarm = {
       pins: {},
       nemeses: NEMESES.map(({ name }) => name),
@@ -95,7 +104,7 @@ describe('the plan of a soak', () => {
     });
     const { plan } = (await here('ledger')).folder.record;
     expect(plan).toMatchObject({ case: 'ledger', swarm: { ...swarm, runTime: SHORT_RUNS } });
-    expect([seeds.length, timeoutMs, forMs]).toEqual([100, 900_000, undefined]);
+    expect([seeds.length, timeoutOf(request), forMs]).toEqual([100, 900_000, undefined]);
     expect(soak.path.startsWith(join(folder, 'soak'))).toBe(true);
   });
 
@@ -104,12 +113,13 @@ describe('the plan of a soak', () => {
   });
 
   test('of six-hour ledger runs has a paced load, no storms, and time for each seed', async () => {
-    const { folder: soak, timeoutMs } = await here('ledger --run-time 6h');
+    const request = await here('ledger --run-time 6h');
+    const { folder: soak } = request;
     const runs = Array.from({ length: 30 }, (_, i) => optionsOfSeed(String(i), soak.plan));
     for (const run of runs)
       expect(run).toMatchObject({ preset: 'oom', nemesisMode: 'round-robin' });
     expect(runs.flatMap(({ nemeses }) => nemeses)).not.toContain('storm');
-    expect(timeoutMs).toBe(6 * 3_600_000);
+    expect(timeoutOf(request)).toBe(6 * 3_600_000);
     expect((await here(`ledger --run-time 6h --folder ${soak.path}`)).folder.path).toBe(soak.path);
     const chosen = await here('ledger --run-time 6h --preset hot');
     expect(chosen.folder.plan.swarm.pins.preset).toBe('hot');

@@ -45,7 +45,7 @@ test('the page opens with a strip of seeds, and each failure once with its repor
     expect(added).toContain(`✗ 1 seednew${cause}`);
     expect(await page.getByText(cause).count()).toBe(1);
     await page.locator('.failure summary', { hasText: 'Details' }).nth(1).click();
-    const other = page.getByRole('link', { name: '11', exact: true });
+    const other = page.getByRole('link', { name: '11', exact: true }).last();
     expect(await other.getAttribute('href')).toMatch(/^runs\/11\/.*report.html$/);
 
     await openTab(page, 'Seeds');

@@ -171,7 +171,7 @@ class Soak {
     const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
     const scheduled = runSchedule({
       batches,
-      forMs,
+      forMs: forMs && forMs - (now() - this.startedMs),
       now,
       isStopped: () => this.end.signal.aborted || stop.aborted || this.hasFirstFailure,
       run: (seed, batch, endsAtMs) => this.oneSeed(seed, batch, endsAtMs),
