@@ -1,4 +1,5 @@
 import { count } from '../../base/counted.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { githubNoteOfRun } from '../../reports/ci/github.ts';
@@ -9,6 +10,7 @@ import { renderText } from '../../reports/text/text.ts';
 import { signed } from '../../reports/wording/wording.ts';
 import type { RunState } from '../../runner/phases/input-and-result.ts';
 import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
+import { parseJobs } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { type Progress, progressOn, SILENT } from '../../runner/run/progress.ts';
@@ -27,7 +29,6 @@ import { confirmPressure } from '../shared/confirm.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { printResult } from '../shared/output.ts';
-import { withJobs } from './search-jobs.ts';
 import {
   attachToSupervisor,
   isSupervised,
@@ -130,4 +131,16 @@ function reportingToSupervisor(progress: Progress): Progress {
 function firstLines(options: RunOptions): string[] {
   const note = targetOf(options).isSimulated ? noteOnIssueCommand(options) : undefined;
   return [`${portable(options).case}, seed ${options.seed}`, note ?? []].flat();
+}
+
+/** Applies `--jobs` to a run. Throws a `UsageError` for a run that has no jobs. */
+function withJobs(options: RunOptions, flags: { readonly jobs?: string }): RunOptions {
+  const jobs = parseJobs(flags);
+  if (jobs === undefined) return options;
+  if (!capabilitiesOf(options.case).searchesMemory || targetOf(options).place.kind !== 'local') {
+    throw new UsageError(
+      '--jobs: only the case memory with --target=local has jobs: leave it out, or use soak to run several seeds at a time',
+    );
+  }
+  return { ...options, jobs };
 }

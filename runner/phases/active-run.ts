@@ -16,7 +16,6 @@ import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.t
 import { faultInWords } from '../../reports/wording/fault-words.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
 import { matcherOf } from './expected-violations.ts';
-import { OperationsInFlight } from './in-flight.ts';
 import type { PhasesControl, PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveChecks } from './live-checks.ts';
 import { ProgressProbe } from './progress-probe.ts';
@@ -371,5 +370,21 @@ export class ActiveRun {
       expectedChecks: this.live.expectedChecks,
       resultSoFar: this.resultSoFar,
     };
+  }
+}
+
+/** The invocation times of the operations that have not been recorded yet. */
+class OperationsInFlight {
+  /** In order of time, because a `Map` keeps the order of insertion. */
+  private readonly counts = new Map<number, number>();
+
+  change(invokedAtUs: number, change: 1 | -1): void {
+    const count = (this.counts.get(invokedAtUs) ?? 0) + change;
+    if (count > 0) this.counts.set(invokedAtUs, count);
+    else this.counts.delete(invokedAtUs);
+  }
+
+  get oldestUs(): number | undefined {
+    return this.counts.keys().next().value;
   }
 }
