@@ -65,7 +65,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
     expect(text).toMatch(
-      /^✓ valid: had the known panic .*\nsoak of .*\n1 valid, 0 invalid, 0 unknown\n/,
+      /^✓ valid: soak of .*\n1 valid, 0 invalid, 0 unknown\n/,
     );
   });
 
