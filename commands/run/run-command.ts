@@ -82,12 +82,6 @@ export async function runCommand(
     progress.done();
     warn(pasteable(error.message));
   };
-  const beforeSlowReplay = ({ summary }: RunReport): void => {
-    progress.say(
-      `${signed(summary.verdict)}: ${oneLine(summary.headline?.sentence ?? summary.cause)}`,
-    );
-    progress.say(`report so far: ${summary.report}`);
-  };
   const report = await run({
     options,
     out,
@@ -98,13 +92,18 @@ export async function runCommand(
     stopping: () => isCutOff(timeLimit),
     finishing: () => (interrupt.asked ? 'interrupt' : undefined),
     onVerdict,
-    beforeSlowReplay,
+    beforeSlowReplay: ({ summary }) => sayVerdict(summary, progress),
     unwritable,
   }).finally(() => {
     progress.done();
     interrupt.dispose();
   });
   return conclude(report, flags, out);
+}
+
+function sayVerdict({ verdict, headline, cause, report }: RunSummary, progress: Progress): void {
+  progress.say(`${signed(verdict)}: ${oneLine(headline?.sentence ?? cause)}`);
+  progress.say(`report so far: ${report}`);
 }
 
 /** Prints the result, lists it in the store, and returns its exit code. */

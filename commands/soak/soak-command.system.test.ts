@@ -64,9 +64,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
-    expect(text).toMatch(
-      /^✓ valid: soak of .*\n1 valid, 0 invalid, 0 unknown\n/,
-    );
+    expect(text).toMatch(/^✓ valid: soak of .*\n1 valid, 0 invalid, 0 unknown\n/);
   });
 
   test('merged from shards has commands that work after the shards are gone', async () => {
