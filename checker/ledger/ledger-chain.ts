@@ -88,7 +88,9 @@ function describeEmpty(ledger: JoinedLedger, code: number): StatedViolation {
   const load = ledger.log.loads.find(
     ({ value }) => value && value.from <= code && code < value.until,
   );
-  const loader = load && { transactions: [involved(load, 'inserted the initial entry')] };
+  const loader = load && {
+    transactions: [involved(load, 'was reported to have inserted the initial entry')],
+  };
   return {
     message: say`account ${{ key: account }} has no entries, not even its initial one`,
     evidence: { ...evidence, ...loader },

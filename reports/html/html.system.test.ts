@@ -82,7 +82,9 @@ describe.each(['valid', 'unknown', 'invalid'] as const)(
       await withPage(async (page) => {
         const noise = await open(page, report);
         expect(await page.locator('#verdict').textContent()).toContain(verdict);
-        expect(await page.locator('#cause').textContent()).toBe(report.summary.cause);
+        expect(await page.locator('#cause').textContent()).toBe(
+          verdict === 'valid' ? 'No check was violated' : report.summary.cause,
+        );
         expect(await page.title()).toContain(verdict);
         expect(await page.evaluate<number>(INK_OF_FIRST_CHART)).toBeGreaterThan(1000);
         await inEachTab(page, async () => expect(noise.messages).toEqual([]));
@@ -205,7 +207,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await page.goto(`${pathToFileURL(path).href}#smallest`);
       const section = page.locator('#smallest');
-      await section.getByText('48.8 ms, during the final operations and reads').waitFor();
+      await section.getByText('48.8 ms, while the last operations end').waitFor();
       await section.locator('svg').getByText('0:00:00.040').waitFor();
     });
   });

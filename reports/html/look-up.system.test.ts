@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { execa } from 'execa';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
@@ -12,6 +13,7 @@ import { describeHarm } from '../../rules/harm.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 import { openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
 import type { HarmSummary } from '../model/failure-group.ts';
@@ -111,15 +113,11 @@ test('a page that is cut short says so', () =>
   }));
 
 test('links lead from the index to a seed and back, and from the first run to the index', async () => {
-  const failing = ['bank', '--run-time=1s', '--nemesis=none', '--bug=txn.commitsAtStart'];
-  const { stdout } = await wavetankIn(
-    cwd,
-    'soak',
-    ...failing,
-    '--seeds=7',
-    '--no-shrink',
-    '--json',
-  );
+  const defect = ['--bug=txn.commitsAtStart', '--async-commit=off', '--one-phase-commit=off'];
+  const failing = ['bank', '--run-time=1s', '--nemesis=none', ...defect];
+  const args = [PROGRAM, 'soak', ...failing, '--seeds=1', '--no-shrink', '--json'];
+  // A soak starts its workers from the built program.
+  const { stdout } = await execa(process.execPath, args, { cwd, reject: false });
   const soak: SoakReport = JSON.parse(stdout);
   const [{ harm, rule }] = soak.harms as [HarmSummary];
   await withPage(async (page) => {
@@ -132,14 +130,14 @@ test('links lead from the index to a seed and back, and from the first run to th
     await follow(/^soak of bank.*invalid$/, /soak of bank/);
     await openTab(page, 'Seeds');
     for (const [words, seeds] of [
-      [describeHarm(harm), '7'],
+      [describeHarm(harm), '1'],
       ['valid', ''],
-      [rule, '7'],
+      [rule, '1'],
     ]) {
       await page.getByLabel('Filter seeds').fill(words as string);
       await textOf(page, '#finished td.num').toBe(seeds);
     }
-    await follow('7', /seed 7/);
+    await follow('1', /seed 1/);
     await follow('soak', /soak of bank/);
     expect(page.url()).toContain(soak.folder);
     await follow('all results', /^Runs and soaks/);

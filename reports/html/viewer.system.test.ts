@@ -291,6 +291,7 @@ describe('a valid ledger run', () => {
     const counters = {
       money: { transfers: 9, verifications: 6, otherOperations: 0 },
       memory: { breaches },
+      rows: {},
     };
     const endings = [
       'completed',

@@ -34,7 +34,7 @@ const RECIPES = MUTANT_RECIPES.filter(({ bugs: [bug] }) =>
 const WRITER =
   /\b(?:(?:pre)?wrote|written|inserted|committed|changed|the INSERT|update|:append|:w)\b/;
 /** Such a role quotes what a client was told, which is the very thing that may be false. */
-const HEARSAY = /^was reported as/;
+const HEARSAY = /^was reported /;
 
 interface Prewrite {
   readonly startTs: number;
@@ -79,14 +79,15 @@ function namesRow(named: string, key: string): boolean {
 
 /** Why the stores contradict what evidence says of a writer; empty if they do not. */
 function contradiction(
-  { name, op, startTs, commitTs }: InvolvedTransaction,
-  { keys = [] }: Evidence,
+  { name, role, op, startTs, commitTs }: InvolvedTransaction,
+  evidence: Evidence,
   prewrites: readonly Prewrite[],
 ): string {
   // An operation may run several transactions.
   const own = prewrites.filter((one) =>
     op === undefined ? one.startTs === startTs : one.op === op,
   );
+  const keys = role.match(/\w+\([^()]*\)/g) ?? evidence.keys ?? [];
   const written = own.flatMap((one) => one.keys);
   if (own.length === 0) return `${name} wrote nothing`;
   if (keys.length > 0 && !keys.some((named) => written.some((key) => namesRow(named, key))))

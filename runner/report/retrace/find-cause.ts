@@ -70,10 +70,15 @@ export class CauseFinder {
     const shown = (onKey.length > 0 ? onKey : others).slice(0, OTHERS_SHOWN);
     const isShown = ({ name }: { readonly name: string }): boolean =>
       shown.some((trace) => trace.name === name);
+    // Beside the keys of the faulty step, a role such as "wrote it" would seem to be about those.
+    const { keys: ofSymptom = [] } = this.evidence;
+    const isElsewhere = onKey.length === 0 && keys.length > 0 && ofSymptom.length > 0;
+    const where = isElsewhere ? ` (${ofSymptom.slice(0, KEYS_SHOWN).join(', ')})` : '';
+    const beside = transactions.filter(isShown).map((one) => ({ ...one, role: one.role + where }));
     const evidence = {
       ...own.evidence,
       keys: keys.length > 0 ? keys : (this.evidence.keys ?? []),
-      transactions: [...culprits, ...transactions.filter(isShown)],
+      transactions: [...culprits, ...beside],
       ...(rows && { rows }),
     };
     return { ...own, evidence, traces: [...own.traces, ...shown] };
