@@ -81,6 +81,8 @@ function linesIn(folder: string, prefix: string): string[] {
 function parsed(line: string, defaultQuota: number): UsageLine | [] {
   if (!line.includes('memory exceeds quota') && !line.includes('expensive_query')) return [];
   const atUs = 1000 * (Date.parse(`${line.slice(1, 24).replaceAll('/', '-')}Z`) - START_MS);
+  // The transfers sort under the default quota, and the verification has no Sort.
+  if (line.includes('sort_spill.go') && line.includes(`[quota=${defaultQuota}]`)) return [];
   const [, consumed, quota] = /\[consumed=(\d+)\] \[quota=(\d+)\]/.exec(line) ?? [];
   if (quota !== undefined)
     return { atUs, consumed: Number(consumed), quota: Number(quota), isSpill: /spill/.test(line) };

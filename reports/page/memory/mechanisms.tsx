@@ -33,7 +33,7 @@ export function Mechanisms({ table, isSimulated }: MechanismsProps): JSX.Element
   const rows = mechanismsIn(table);
   if (rows.length === 0) return null;
   const columns: Columns<Row> = [
-    ['mechanism', '', ([name]) => MEMORY_MECHANISMS[name].title],
+    ['mechanism', 'tight', ([name]) => MEMORY_MECHANISMS[name].title],
     ['name', 'tight', ([name]) => <code>{name}</code>],
     ['acted', 'num', ([, { acted }]) => count(acted)],
     ['during a fault', 'num', ([, { duringFaults }]) => count(duringFaults)],
@@ -54,7 +54,7 @@ function verdictCell(verdict: MechanismVerdict): JSX.Element {
 }
 
 function remarkOn([name, counts]: Row, isSimulated: boolean): JSX.Element | string {
-  const { unseenOnServers, rules }: MemoryMechanism = MEMORY_MECHANISMS[name];
+  const { unseenOnServers }: MemoryMechanism = MEMORY_MECHANISMS[name];
   switch (verdictOfMechanism(counts)) {
     case 'did not arise':
       return (
@@ -67,6 +67,6 @@ function remarkOn([name, counts]: Row, isSimulated: boolean): JSX.Element | stri
     case 'held':
       return isSimulated || unseenOnServers === undefined ? '' : `not visible: ${unseenOnServers}`;
     default:
-      return `see the checks ${rules.join(', ')}`;
+      return 'see the tab Checks';
   }
 }
