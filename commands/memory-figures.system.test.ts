@@ -1,6 +1,7 @@
 /** Every figure about memory agrees with a recount from the run's history and TiDB's logs. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { execa } from 'execa';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MemoryCounters } from '../checker/rows/memory.ts';
@@ -8,6 +9,7 @@ import type { ResultComparison } from '../reports/model/comparison.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { memoryCountersOf } from '../reports/wording/panics.ts';
 import { wavetankIn } from '../testing/commands/command-line.ts';
+import { PROGRAM } from '../testing/commands/program.ts';
 import { temporaryFolder } from '../testing/commands/temporary-folder.ts';
 import { type RecountedStatement, recountStatements } from '../testing/runs/recount-memory.ts';
 
@@ -30,10 +32,10 @@ const VARIANTS = [
   ['--nemesis=none', '--quota-probe=off', '--server-memory-limit=1MB', '--scale=1/1024'],
 ];
 
-/** A soak generates every setting that is not given. */
+/** A soak generates every setting that is not given. With an age, it adds no readers or limits. */
 const PINS = [
   ...['--nemesis=none', '--tidb-version=v8.5.0', '--preset=oom', '--scale=1/64'],
-  ...['--quota-probe=on', '--oom-action=cancel', '--executor-concurrency=5'],
+  ...['--quota-probe=on', '--oom-action=cancel', '--executor-concurrency=5', '--ledger-age=1s'],
 ];
 
 const PLAN = `faults:
@@ -155,7 +157,8 @@ test('a soak adds up its seeds, and a comparison of two has the same figures', a
   const nights = [];
   for (const seeds of ['1..2', '3..4']) {
     const flags = [`--seeds=${seeds}`, `--out=${seeds}`, '--jobs=1', '--keep-passing', ...PINS];
-    const { stdout } = await wavetankIn(home, 'soak', ...LEDGER, ...flags);
+    const args = [PROGRAM, 'soak', ...LEDGER, ...flags];
+    const { stdout } = await execa(process.execPath, args, { cwd: home });
     const files = readdirSync(join(home, seeds), { recursive: true, encoding: 'utf8' });
     const folderOf = (name: string): string[] =>
       files.filter((file) => file.endsWith(name)).map((file) => join(home, seeds, dirname(file)));
