@@ -217,6 +217,6 @@ test('a regression against a later release is bisected for its fix', () => {
       { ...finding({}), label: { ...label, ...rates } },
       { ...ORIGIN, builds: { build, base } },
     );
-  expect(textOf(newer, older)).toMatch(/bisect start v8.5.3 v8.5.0\n.*--bisect=regression/);
-  expect(textOf(older, newer)).toMatch(/--term-new=fixed v8.5.3 v8.5.0\n.*--bisect=fix/);
+  expect(textOf(newer, older)).toMatch(/bisect start v8.5.3 v8.5.0 --\n.*--bisect=regression/);
+  expect(textOf(older, newer)).toMatch(/--term-new=fixed v8.5.3 v8.5.0 --\n.*--bisect=fix/);
 });

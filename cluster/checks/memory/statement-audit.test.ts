@@ -108,7 +108,7 @@ test.each(['v6.5.0', 'v8.5.0'] as const)(
     }
     expect(await results()).toEqual(expected);
     expect(failures()).toEqual([]);
-    expect(server.memory.counts).toEqual({});
+    expect(Object.keys(server.memory.counts)).toEqual(['forced-spill']);
     const paths = ['sql.merge-runs', 'sql.spilled-rows-by-number', 'memory.spill-after-reset'];
     expect([...points.counts.keys()]).toEqual(expect.arrayContaining(paths));
   },

@@ -32,6 +32,7 @@ const PHRASES: readonly RegExp[] = [
   /Please try narrowing your query scope or increase the tidb_(?:mem_quota_query |server_memory_)limit and try again/,
   /Out Of (?:Memory Quota|Global (?:Analyze )?Memory Limit)!|exceeding the allowed memory limit/,
   /analyze panic due to memory quota exceeds|Exceed max spill round/,
+  /Agg spill encounters an unexpected interface type!/,
   new RegExp([...NO_SPACE].join('|')),
   /Query execution was interrupted(?:, maximum statement execution time exceeded)?/,
   // Its clients of TiKV and PD.
