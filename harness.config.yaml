@@ -63,9 +63,9 @@ scenarios:
       accounts: 3000
       concurrency: 4
       transfers-per-second: 4
-      memory-mix: sort=1,join=1,merge-join=1,aggregate=1,distinct=1,write=1
+      memory-mix: sort=1,join=1,merge-join=3,aggregate=1,distinct=1,write=1
       server-limit-probe: on
-    memory: { quota: 2MB, tmp-storage-quota: 256KB, rate-limit-action: on }
+    memory: { quota: 2MB, tmp-storage-quota: 512KB, rate-limit-action: on }
     matrix:
       memory.oom-action: [cancel, log]
       memory.executor-concurrency: [2, 1]  # with one worker, TiDB uses other operators
