@@ -15,13 +15,14 @@ const CANCELLED = new SqlError(
 async function outcomesWith(failure: Error): Promise<string[]> {
   const log: string[] = [];
   let quota = 0;
-  const execute = async (sql: string): Promise<void> => {
+  const execute = async (sql: string): Promise<{ rows: never[] }> => {
     if (sql.startsWith('SET')) quota = Number(sql.split('=')[1]);
-    if (sql !== VERIFY) return;
-    if (quota < 14 * MIB) log.push(SPILL);
-    if (quota < 12 * MIB) throw failure;
+    if (sql === VERIFY && quota < 14 * MIB) log.push(SPILL);
+    if (sql === VERIFY && quota < 12 * MIB) throw failure;
+    return { rows: [] };
   };
   const world: unknown = {
+    servers: {},
     source: { connect: async () => ({ execute, close() {} }) },
     drainLogs(take: (node: string, line: string) => void) {
       for (const line of log.splice(0)) take('tidb-0', line);

@@ -23,7 +23,7 @@ last_insert_id (8.5)                         | session           | uint 0..18446
 max_execution_time                           | both              | uint 0..2147483647         | 0 | session/session.ts
 sql_mode                                     | both              | sql-mode                   | ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_CREATE_USER,NO_ENGINE_SUBSTITUTION | settings/sql-mode.ts
 sql_select_limit                             | both              | uint 0..18446744073709551615 | 18446744073709551615 | settings/statement-settings.ts
-tidb_analyze_column_options (8.5)            | global            | text                       | PREDICATE | statement/analyze-table.ts
+tidb_analyze_column_options (8.5)            | global            | text                       | PREDICATE | statement/unplanned-statement.ts
 tidb_backoff_weight (5.5)                    | both               | uint 1..2147483647         | 2 | settings/statement-settings.ts
 tidb_backoff_weight (6.5-8.5)                | both               | uint 0..2147483647         | 2 | settings/statement-settings.ts
 tidb_constraint_check_in_place_pessimistic (6.5-8.5) | session            | bool                       | ON | settings/statement-settings.ts
