@@ -162,17 +162,17 @@ test('a soak adds up its seeds, and a comparison of two has the same figures', a
     const files = readdirSync(join(home, seeds), { recursive: true, encoding: 'utf8' });
     const folderOf = (name: string): string[] =>
       files.filter((file) => file.endsWith(name)).map((file) => join(home, seeds, dirname(file)));
-    const runs = folderOf('history-000.ndjson').map((run) => recountStatements(run, QUOTA_BYTES));
+    const all = folderOf('history-000.ndjson').flatMap((run) =>
+      recountStatements(run, QUOTA_BYTES),
+    );
     const [soak = ''] = folderOf('soak.json');
     const report = JSON.parse(readFileSync(join(soak, 'summary.json'), 'utf8'));
-    expectTotals(stdout, report.counters.memory, runs.flat());
-    // In a comparison, the value of a soak is the mean of its seeds' values.
-    const shares = runs.map(breachesOf).map(({ spilled, total }) => spilled / total);
-    nights.push({ soak, share: shares.reduce((sum, one) => sum + one) / shares.length });
+    expectTotals(stdout, report.counters.memory, all);
+    nights.push({ soak, ...breachesOf(all) });
   }
   const folders = nights.map(({ soak }) => soak);
   const { stdout } = await wavetankIn(home, 'report', ...folders, '--json', '--no-open');
   const { figures } = JSON.parse(stdout) as ResultComparison;
   const { a, b } = figures.find(({ name }) => name === 'quota breaches that spilled') ?? {};
-  expect([a, b]).toEqual(nights.map(({ share }) => expect.closeTo(share)));
+  expect([a, b]).toEqual(nights.map(({ spilled, total }) => expect.closeTo(spilled / total)));
 });

@@ -49,6 +49,10 @@ beforeAll(async () => {
   const file = { ...fileWithTls(), 'set-up': ['CREATE DATABASE prepared'] };
   servers = await StartedServers.start(file, { say() {} });
   port = servers.address.servers[0]?.port ?? 0;
+  // It stands for a user's own server, to which the addresses below log in without a password.
+  const session = await openSession(port, 'root', { password: servers.password });
+  await session.execute("SET PASSWORD = ''");
+  session.close();
 }, 60_000);
 afterAll(() => servers.stop());
 

@@ -11,7 +11,11 @@ interface Weighted {
 
 /** @param figures the same figure of at least one run */
 export function typicalOf(figures: readonly Figure[]): number {
-  const values = figures.map((figure) => ({ value: valueOfFigure(figure), weight: 1 }));
+  // A share is that of all samples, so that it agrees with the counts in the result of a soak.
+  const values = figures.map((figure) => ({
+    value: valueOfFigure(figure),
+    weight: figure.unit === 'share' ? figure.samples.length : 1,
+  }));
   return average(figures[0] as Figure, values);
 }
 

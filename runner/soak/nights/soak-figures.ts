@@ -1,5 +1,6 @@
 /** The figures of a soak's seeds, and the small file in which they outlive its results log. */
 
+import { sum } from 'simple-statistics';
 import { cached } from '../../../base/cached.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { ALL_CASES } from '../../../cases/index.ts';
@@ -13,7 +14,7 @@ import {
 import type { SeedResult } from '../folder/seed-result.ts';
 import type { SoakPlan } from '../folder/soak-folder.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
-import { FIGURES_FORMAT, readSoakFigures } from '../read/figures.ts';
+import { FIGURES_FORMAT, readSoakFigures, type StoredFigure } from '../read/figures.ts';
 import { entriesOf, entryOfSeed, labelOfEntry } from '../scenarios/planned.ts';
 
 /** These limits keep the file of a soak without scenarios below 100 KB. */
@@ -68,12 +69,15 @@ export function writeFigures(folder: SoakFolder, results: Iterable<SeedResult>):
   const whole = new Set(
     [...groups.values()].filter(({ length }) => length <= SEEDS_KEPT_WHOLE).flat(),
   );
-  const figures: Omit<Figure, 'samples'>[] = [];
+  const figures: StoredFigure[] = [];
   const positions = new Map<string, number>();
   const listOf = (figure: Figure, isWhole: boolean): number[] => {
     const { samples, ...definition } = figure;
+    const isCounted = figure.unit === 'share';
+    const stored = { ...definition, ...(isCounted && { isCounted }) };
+    const position = cached(positions, figure.name, () => figures.push(stored) - 1);
+    if (isCounted) return [position, samples.length - sum([...samples]), sum([...samples])];
     const kept = isWhole ? samples : [valueOfFigure(figure)];
-    const position = cached(positions, figure.name, () => figures.push(definition) - 1);
     return [position, ...kept.map((value) => Number(value.toPrecision(DIGITS)))];
   };
   const seeds = runs.map(

@@ -1,13 +1,18 @@
 /** The reader of `summary.figures.json`. */
 import { ifPossible } from '../../../base/if-possible.ts';
-import type { Figure } from '../../../checker/figures.ts';
+import { type Figure, samplesIn } from '../../../checker/figures.ts';
 import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
 import { FileFormat } from '../../store/file-format.ts';
 import { figuresToFormat2 } from '../../store/upgrade/soak-figures.ts';
 
+export interface StoredFigure extends Omit<Figure, 'samples'> {
+  /** In place of the samples of a share, a seed has the numbers of its zeros and its ones. */
+  readonly isCounted?: true;
+}
+
 interface FiguresFile {
   readonly schema: 'wavetank.figures/1';
-  readonly figures: readonly Omit<Figure, 'samples'>[];
+  readonly figures: readonly StoredFigure[];
   /** Each list of samples begins with the position of its figure. */
   readonly seeds: readonly (readonly [seed: string, caseName: string, ...samples: number[][]])[];
 }
@@ -21,7 +26,10 @@ export function readSoakFigures(path: string): SampledRun[] | undefined {
     const figureOf = ([position = -1, ...samples]: readonly number[]): Figure[] => {
       const definition = file.figures[position];
       const isIntact = samples.length > 0 && samples.every(Number.isFinite);
-      return definition && isIntact ? [{ ...definition, samples }] : [];
+      if (definition === undefined || !isIntact) return [];
+      const { isCounted, ...figure } = definition;
+      const [zeros = 0, ones = 0] = samples;
+      return [{ ...figure, samples: isCounted ? samplesIn({ 0: zeros, 1: ones }) : samples }];
     };
     return file.seeds.map(([seed, name, ...lists]) => {
       return { seed, case: name, figures: lists.flatMap(figureOf) };

@@ -137,7 +137,7 @@ describe.each(['file', 'collected'])('with a %s log', (kind) => {
       await Promise.resolve();
       cluster.log(
         `[2026/05/01 10:00:00.000 +00:00] [ERROR] [agg_util.go:1] ["parallel hash aggregation panicked"] [error="${value}"] ` +
-          '[stack="runtime.gopanic\\n\\tpanic.go:1\\ngithub.com/pingcap/tidb/pkg/util/serialization.SerializeInterface"]',
+          '[stack="runtime.gopanic\\n\\tpanic.go:1\\ngithub.com/pingcap/tidb/pkg/util/serialization.SerializeInterface\\n\\tserialization_util.go:1"]',
       );
       await later.report(Promise.resolve({ ...DROPPED, ending: 'cancelled' }));
       return { ...LOST, sql, error: `1105 ${value}`, session: 'usable' };
