@@ -61,6 +61,11 @@ export function limitGarbage(residentBytes: number, loadMs: number): void {
   setFlagsFromString(`--heap-growing-percent=${garbagePercent(residentBytes, compacts)}`);
 }
 
+/** For a process that streams gigabytes past a large table. V8 would let its heap grow fourfold. */
+export function collectOften(): void {
+  setFlagsFromString('--heap-growing-percent=20');
+}
+
 function garbagePercent(residentBytes: number, compacts: boolean): number {
   if (compacts || residentBytes > LARGE_BYTES) return 30;
   return residentBytes > SMALL_BYTES ? 40 : 300;

@@ -1,9 +1,13 @@
 import { existsSync } from 'node:fs';
+import { collectOften } from '../../run/compiler.ts';
 import { AppendFile } from '../../store/append-file.ts';
 import { truncateOwn } from '../../store/claim/own-files.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { type LinePosition, type LogLine, LogReader, RESULT_FORMAT } from '../read/log-lines.ts';
 import { compareSeeds, isFinal, type SeedResult, supersedes } from './seed-result.ts';
+
+/** From this many seeds, their positions are most of the heap. */
+const MANY_SEEDS = 50_000;
 
 /**
  * The results of a soak, one for each seed, in the order of the seeds. Only the position of each in
@@ -100,6 +104,7 @@ export class ResultsLog implements Iterable<SeedResult> {
       this.offsets.push(line.offset);
       this.lengths.push(line.length);
     }
+    if (this.entries.size === MANY_SEEDS) collectOften();
     this.hasFailure ||= result.verdict === 'invalid';
     if (isFinal(result)) this.unfinished.delete(result.seed);
     else this.unfinished.add(result.seed);
