@@ -69,7 +69,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     mayKnow: [
       '^cluster/tidb/index\\.ts$',
       '^cluster/inspect/',
-      '^cluster/checks/memory/memory-record\\.ts$',
+      '^cluster/checks/memory/(memory-record|node-events)\\.ts$',
       '^cluster/shared/columns/',
       '^cluster/shared/(failed-request|session)\\.ts$',
       '^nemesis/faults/',
@@ -94,6 +94,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^checker/contract/(?:finding|scenario-sql|signature|triggers)\\.ts$',
       // Each check puts its own counters into words.
       '^checker/(?:counters|quota/(?:breach-counts|pressure-counts|pressure-words)|recovery/(?:downtime-words|merged-downtime))\\.ts$',
+      '^checker/quota/(?:mechanism-counts|memory-mechanisms)\\.ts$',
       '^checker/rows/',
       // The statements of a transfer follow from its value in the history.
       '^cases/ledger/ledger-sql\\.ts$',
