@@ -20,8 +20,7 @@ test('on v8.5.0 the query spills, is cancelled, and passes every check', async (
   expect(new Set(executions.map(({ ending }) => ending))).toEqual(
     new Set(['completed', 'spilled', 'cancelled']),
   );
-  // A sweep has no second session from which it could read the trackers.
-  expect(checks.filter(({ examined }) => examined === 0)).toMatchObject([{ name: 'quota.audit' }]);
+  expect(checks.filter(({ examined }) => examined === 0)).toEqual([]);
   expect(targets[0]).toMatchObject({ notExamined: [], version: 'simulated TiDB v8.5.0' });
   const tried = new Set(executions.flatMap(({ remedy }) => remedy ?? []));
   expect(tried.size + (targets[0]?.untriedRemedies?.length ?? 0)).toBe(4);
