@@ -100,7 +100,8 @@ const GO_HEADING = new RegExp(
   'i',
 );
 const GO_FUNCTION = /^((?:created by )?(?:[\w./-]|\(\*?[\w[\].]+\)(?=\.)|\[\.\.\.\])+)(\(.*\))?/;
-const GO_SOURCE = /^\t\S+\.(?:go|s):\d+/;
+/** The stacks of `serve` have no line numbers. */
+const GO_SOURCE = /^\t\S+\.(?:go|s)(?::\d+|$)/;
 const RUST_FRAME = /^ *\d+: [\w:<>{}&,#[\]() ]+$|^ +at \S+\.(?:rs|cc?|h):\d+(?::\d+)?$/;
 
 /** The headings, functions and source lines of a stack. Arguments go too: they may be values. */
