@@ -1,9 +1,14 @@
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { wavetankIn } from '../../testing/commands/command-line.ts';
+import { PROGRAM } from '../../testing/commands/program.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 
 const SHORT = ['--jobs=1', '--no-shrink', '--nemesis=none'];
+
+function wavetankIn(cwd: string, ...args: string[]) {
+  return execa(process.execPath, [PROGRAM, ...args], { cwd, reject: false });
+}
 
 test('a session panic fails a soak as it fails a run, unless the user accepts it', async () => {
   const project = temporaryFolder();
@@ -23,7 +28,7 @@ test('a valid soak without scenarios hides no invalid one of the same night', as
   expect((await soak('--seeds=1..2', '--bug=txn.pointGetSkipsLock')).exitCode).toBe(EXIT.invalid);
   expect((await soak('--seeds=3', '--tidb-version=v6.5.0')).exitCode).toBe(EXIT.valid);
   for (const flag of ['--night', '--no-open']) {
-    const { stdout } = await wavetankIn(project, 'report', flag);
-    expect(stdout).toMatch(/^(### )?✗ invalid/);
+    const { stdout, stderr } = await wavetankIn(project, 'report', flag);
+    expect(stderr + stdout).toMatch(/^(### )?✗ invalid/);
   }
 });

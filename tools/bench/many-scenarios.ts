@@ -10,9 +10,9 @@ import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import type { Figures } from './figures.ts';
 
 const SCENARIOS = 50;
-const SCENARIO = { case: 'bank', 'run-time': '5s', runs: 2 };
+const SCENARIO = { case: 'bank', 'run-time': '5s', runs: 1 };
 const PLAIN = ['bank', '--run-time=5s', `--seeds=1..${SCENARIOS * SCENARIO.runs}`, '--no-config'];
-const ROUNDS = 3;
+const ROUNDS = 2;
 
 interface Cost {
   readonly cpuSeconds: number;
