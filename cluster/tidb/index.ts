@@ -77,7 +77,7 @@ export type * from './memory/audit/audit-points.ts';
 export type * from './memory/audit/audited-state.ts';
 export * from './memory/audit/holders.ts';
 export type * from './memory/audit/statement-watch.ts';
-export type { NodeMemory, RecordSink } from './memory/index.ts';
+export type { NodeMemory, NodeWatcher, RecordSink } from './memory/index.ts';
 export type * from './memory/observer.ts';
 export { quotaError } from './memory/panic.ts';
 export type { Tracker } from './memory/tracker.ts';

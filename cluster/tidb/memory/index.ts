@@ -55,6 +55,6 @@
  * logs the panics that it recovers from, whereas the simulation logs only the session's kill
  * signal.
  */
-export { NodeMemory } from './server/node-memory.ts';
+export { NodeMemory, type NodeWatcher } from './server/node-memory.ts';
 export { RecordFiles, type RecordSink } from './server/record-files.ts';
 export { SessionMemory } from './session-memory.ts';

@@ -1,6 +1,5 @@
-import type { ActionName, SpillingOperator, Untried } from './actions/action.ts';
+import type { ActionDetails, ActionName, SpillingOperator, Untried } from './actions/action.ts';
 import type { StatementWatcher } from './audit/statement-watch.ts';
-import type { NodeMemory } from './server/node-memory.ts';
 import type { Tracker } from './tracker.ts';
 
 export interface DuringStatement {
@@ -9,15 +8,6 @@ export interface DuringStatement {
   readonly connection: number;
   /** Start time of the statement, which identifies it within its connection. */
   readonly beganUs: number;
-}
-
-export interface ActionDetails {
-  /** For a spill: the operator whose rows go to disk. */
-  readonly operator?: SpillingOperator | undefined;
-  /** For a spill: it has only raised a flag, which the operator may never check again. */
-  readonly isDeferred?: boolean;
-  /** For a rate-limit action: tokens remaining before this one is destroyed. */
-  readonly tokensLeft?: number | undefined;
 }
 
 export interface ActionEvent extends DuringStatement, ActionDetails {
@@ -168,22 +158,10 @@ export interface MemoryLevel {
   consumed: number;
 }
 
-/** Learns what a node does about its total memory, as it happens. */
-export interface NodeWatcher {
-  started(node: NodeMemory): void;
-  /** @param hadRival whether another session could have been chosen */
-  killed(node: NodeMemory, connection: number, hadRival: boolean): void;
-  alarmed(node: NodeMemory): void;
-  /** The node has compared its heap with the GC trigger, the limit and the alarm's threshold. */
-  checked(node: NodeMemory): void;
-}
-
 /** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
   /** Audits the statements and keeps the results. Without it, none is audited. */
   readonly audit?: StatementWatcher;
-  /** Follows the memory of each node as a whole. */
-  readonly nodes?: NodeWatcher | undefined;
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;
   picked(event: PickEvent): void;

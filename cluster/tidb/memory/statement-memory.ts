@@ -1,9 +1,14 @@
 import type { SqlError } from '../../shared/errors.ts';
 import type { Process, Wait } from '../../sim/index.ts';
-import type { ActionName, LimitKind, MemoryAction, SpillingOperator } from './actions/action.ts';
+import type {
+  ActionDetails,
+  ActionName,
+  LimitKind,
+  MemoryAction,
+  SpillingOperator,
+} from './actions/action.ts';
 import type { MemoryAudit } from './audit/audit-points.ts';
 import type { ExecDetails } from './exec-details.ts';
-import type { ActionDetails } from './observer.ts';
 import type { RecoverContext } from './panic.ts';
 import type { StatementFiles } from './tmp-storage.ts';
 import type { Tracker } from './tracker.ts';

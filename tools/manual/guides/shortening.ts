@@ -86,6 +86,6 @@ const MASKS: Replacements = [
 export function comparable(output: string, comparison: OutputComparison): string {
   if (comparison !== 'verdict') return MASKS.reduce((text, mask) => text.replace(...mask), output);
   // The rest of the first line names the versions and figures, which depend on the seeds.
-  const [verdict] = output.split(/\n| on |; cannot tell/);
+  const [verdict] = output.split(/\n| on |; too few samples/);
   return [verdict, ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
 }

@@ -140,3 +140,12 @@ export interface ActionSetting {
   /** Actions of closed operators are dropped (from v6.4) instead of called. */
   readonly dropsFinished: boolean;
 }
+
+export interface ActionDetails {
+  /** For a spill: the operator whose rows go to disk. */
+  readonly operator?: SpillingOperator | undefined;
+  /** For a spill: it has only raised a flag, which the operator may never check again. */
+  readonly isDeferred?: boolean;
+  /** For a rate-limit action: tokens remaining before this one is destroyed. */
+  readonly tokensLeft?: number | undefined;
+}
