@@ -8,7 +8,7 @@ import type { OutFlags } from '../runner/request/resolve.ts';
 import type { KeptCluster, OpenCluster } from '../runner/run/open-run.ts';
 import type { RunOptions, ServerOptions } from '../runner/settings/options.ts';
 import type { SeedRunner } from '../runner/soak/execution/run-seed.ts';
-import type { SoakRecord } from '../runner/soak/folder/soak-folder.ts';
+import type { SoakRecord } from '../runner/soak/folder/soak-record.ts';
 import type { OptionsOnServers } from '../runner/soak/generate-run.ts';
 import type { Swarm } from '../runner/soak/swarm.ts';
 import type { CommandGroup, HelpPage } from './help/help-pages.ts';

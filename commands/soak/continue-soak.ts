@@ -11,7 +11,8 @@ import {
   firstChanged,
 } from '../../runner/soak/folder/digests.ts';
 import { differenceOf, filesOf } from '../../runner/soak/folder/plan-files.ts';
-import type { SoakFolder, SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { formatShard, type Shard } from '../../runner/soak/folder/soak-seeds.ts';
 import { plansOf } from '../../runner/soak/scenarios/planned.ts';
 import { readSoakState } from '../../runner/soak/state/soak-state.ts';

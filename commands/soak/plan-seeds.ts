@@ -21,7 +21,7 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import type { WrittenPlan } from '../../runner/settings/written-plan.ts';
-import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { GENERATOR_VERSION, type Swarm } from '../../runner/soak/swarm.ts';
 import {

@@ -23,7 +23,7 @@ import {
 } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { targetOf } from '../../runner/settings/target.ts';
-import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { ENDLESS_SEEDS } from '../../runner/soak/folder/soak-seeds.ts';
 import { type DraftScenario, planOfScenarios } from '../../runner/soak/scenarios/compose-plan.ts';
 import { SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';

@@ -4,7 +4,7 @@ import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { withDefects } from '../../reports/wording/target-name.ts';
 import { signed } from '../../reports/wording/wording.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
-import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { entryOfSeed, labelOfEntry } from '../../runner/soak/scenarios/planned.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';

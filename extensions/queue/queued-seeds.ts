@@ -13,7 +13,7 @@ import {
 } from '../../runner/soak/execution/run-seed.ts';
 import { inProject, sourceRenames } from '../../runner/soak/folder/plan-files.ts';
 import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
-import type { SoakPlan, SoakRecord } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan, SoakRecord } from '../../runner/soak/folder/soak-record.ts';
 import { planOfSeed } from '../../runner/soak/scenarios/planned.ts';
 import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';

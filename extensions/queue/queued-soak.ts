@@ -6,7 +6,7 @@
 
 import { formatCommand } from '../../base/format-command.ts';
 import type { SeedRunner } from '../../runner/soak/execution/run-seed.ts';
-import type { SoakRecord } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakRecord } from '../../runner/soak/folder/soak-record.ts';
 import { QueuedSeeds, SEEDS_QUEUED } from './queued-seeds.ts';
 
 export async function openQueue(

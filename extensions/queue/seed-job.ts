@@ -4,7 +4,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
 import { UsageError } from '../../base/usage-error.ts';
 import { withoutCredentials } from '../../commands/flags/redis-address.ts';
-import type { SoakPlan } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
 import { createFile } from '../../runner/store/claim/own-files.ts';
 import { StoreError } from '../../runner/store/store-error.ts';

@@ -11,7 +11,7 @@ import { hasDimensions } from '../settings/dimensions.ts';
 import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
-import type { SoakPlan } from './folder/soak-folder.ts';
+import type { SoakPlan } from './folder/soak-record.ts';
 import { generateBackground } from './generate/background.ts';
 import { generateCluster } from './generate/cluster.ts';
 import { withDimensions } from './generate/dimensions.ts';

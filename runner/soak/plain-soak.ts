@@ -2,7 +2,7 @@ import { ALL_CASES } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
-import type { SoakPlan } from './folder/soak-folder.ts';
+import type { SoakPlan } from './folder/soak-record.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION } from './swarm.ts';
 import { ANY_RUNS } from './swarm-run-time.ts';

@@ -5,7 +5,8 @@ import { ALL_CASES } from '../../../cases/index.ts';
 import { RUNS_WITH_BASE } from '../../settings/servers-target.ts';
 import { targetOf } from '../../settings/target.ts';
 import type { ResultsLog } from '../folder/results-log.ts';
-import type { SoakFolder, SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakFolder } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import { withSearchFirst } from '../generate/rotation.ts';
 import { hasSuccessor } from '../scenarios/judge.ts';
 import {

@@ -10,8 +10,8 @@ import { findingOnDisk } from '../../worker/finding-on-disk.ts';
 import { keepStderr, runInWorker } from '../../worker/run-in-worker.ts';
 import { WorkerPool } from '../../worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../worker/worker-process.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
 import { worseOutcome } from '../folder/soak-outcome.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import { optionsOfSeed } from '../generate-run.ts';
 import { type Ending, findingOfRun, resultOfRun, type SeedEnd } from '../state/result-of-run.ts';
 

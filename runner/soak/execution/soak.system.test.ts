@@ -19,7 +19,8 @@ import {
 import { sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
-import { SoakFolder, type SoakPlan } from '../folder/soak-folder.ts';
+import { SoakFolder } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import { optionsOfSeed } from '../generate-run.ts';
 import { SHORT_RUNS } from '../swarm-run-time.ts';
 import { localSeeds } from './run-seed.ts';

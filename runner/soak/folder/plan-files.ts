@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path';
 import { isCodeFile } from '../../settings/case-name.ts';
 import type { Renames } from './relocate-run.ts';
-import type { SoakPlan } from './soak-folder.ts';
+import type { SoakPlan } from './soak-record.ts';
 
 /**
  * Makes the paths of the user's cases and nemeses relative to the project folder, which differs

@@ -2,7 +2,6 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import type { SituationName } from '../../../rules/situations.ts';
 import { findSource } from '../../settings/project-path.ts';
 import {
   createFile,
@@ -22,12 +21,11 @@ import { StoreError } from '../../store/store-error.ts';
 import { versions } from '../../store/version.ts';
 import { RECORD_FORMAT, readSoakRecord } from '../read/record.ts';
 import { readSoakSummary } from '../read/summary.ts';
-import type { PlannedScenario } from '../scenarios/planned.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
-import type { Swarm } from '../swarm.ts';
 import type { Digests } from './digests.ts';
 import { inProject, withFiles } from './plan-files.ts';
 import { ResultsLog } from './results-log.ts';
+import type { SoakPlan, SoakRecord } from './soak-record.ts';
 import type { Shard } from './soak-seeds.ts';
 
 export const SOAK_FILES = {
@@ -59,37 +57,6 @@ export const INDEX = 'index.html';
 
 /** Folder of all soaks inside the store. */
 const SOAKS = 'soak';
-
-/** The plan of a soak, shared by all its sessions and shards. */
-export interface SoakPlan {
-  /** Name of a case, or the file that defines it. */
-  readonly case: string;
-  readonly swarm: Swarm;
-  /** Whether each seed is run twice and the traces are compared. */
-  readonly checkDeterminism: boolean;
-  /** The situations that must arise in one of its seeds. A scenario has its own list instead. */
-  readonly required?: readonly SituationName[];
-  /** If present, each seed has the plan of its combination; this one has what those share. */
-  readonly scenarios?: readonly PlannedScenario[];
-}
-
-/** Content of `soak.json`. */
-export interface SoakRecord {
-  readonly schema: 'wavetank.soak-record/1';
-  /** ISO 8601, wall time. */
-  readonly startedAt: string;
-  readonly versions: ReturnType<typeof versions>;
-  /** Paths in it are relative to `project`. */
-  readonly plan: SoakPlan;
-  /** Working directory of the soak; if absent, the paths in the plan are absolute. */
-  readonly project?: string;
-  /** As on the command line: `1..1000`. */
-  readonly seeds: string;
-  /** The shard that runs here; absent if all seeds do. */
-  readonly shard?: Shard;
-  /** The digests of what it tests, by name; absent if its release recorded none. */
-  readonly digests?: Digests;
-}
 
 /** The folder of a soak: `<out>/soak/<time>/`, or the one given by `--folder`. */
 export class SoakFolder {

@@ -12,8 +12,8 @@ import {
   valueOfFigure,
 } from '../../../reports/comparison/sampled-run.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import { FIGURES_FORMAT, readSoakFigures, type StoredFigure } from '../read/figures.ts';
 import { entriesOf, entryOfSeed, labelOfEntry } from '../scenarios/planned.ts';
 

@@ -2,7 +2,7 @@
 import { UsageError } from '../../../base/usage-error.ts';
 import { FileFormat } from '../../store/file-format.ts';
 import { soakRecordToFormat2 } from '../../store/upgrade/soak.ts';
-import type { SoakRecord } from '../folder/soak-folder.ts';
+import type { SoakRecord } from '../folder/soak-record.ts';
 
 export const RECORD_FORMAT = new FileFormat<SoakRecord>({ 2: soakRecordToFormat2 });
 

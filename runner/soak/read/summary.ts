@@ -5,7 +5,7 @@ import { targetOf } from '../../settings/target.ts';
 import { FileFormat } from '../../store/file-format.ts';
 import { upgradedSoakSummary } from '../../store/upgrade/soak-results.ts';
 import { withRowViolations } from '../../store/upgrade/soak-rows.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
 
 export const SUMMARY_FORMAT = new FileFormat<SoakReport>({ 2: toFormat2 });

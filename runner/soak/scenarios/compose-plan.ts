@@ -1,7 +1,7 @@
 /** Combines the plans of several scenarios into the plan of one soak. */
 import { ALL_CASES } from '../../../cases/index.ts';
 import type { ScenarioLimits } from '../../scenarios/scenario.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import {
   ENDLESS_SEEDS,
   formatRanges,

@@ -16,7 +16,7 @@ import { joined } from '../../../reports/terminal/terminal.ts';
 import { joinTargets } from '../../../reports/wording/target-name.ts';
 import type { Provocation } from '../../../rules/situations.ts';
 import { SETTING_LIST } from '../../settings/settings.ts';
-import type { SoakRecord } from '../folder/soak-folder.ts';
+import type { SoakRecord } from '../folder/soak-record.ts';
 import { type Tolerance, toleranceOf } from '../summary/tolerance.ts';
 import {
   countSeeds,

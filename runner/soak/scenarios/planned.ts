@@ -6,7 +6,7 @@
 import { cached } from '../../../base/cached.ts';
 import { describeValues } from '../../../reports/wording/scenario-rows.ts';
 import type { SituationName } from '../../../rules/situations.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import { rangesOf, type SeedInterval, type Shard } from '../folder/soak-seeds.ts';
 
 export interface PlannedScenario {

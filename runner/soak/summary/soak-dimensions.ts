@@ -5,7 +5,7 @@ import { schemaDimensions } from '../../report/compose-dimensions.ts';
 import { splitList } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import {
   avoidsCorruption,
   avoidsMissedDuplicates,

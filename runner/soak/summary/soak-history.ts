@@ -10,7 +10,8 @@ import { oneLine } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { NONE } from '../../settings/options.ts';
 import { entryOf } from '../../signatures/entry.ts';
-import { SoakFolder, type SoakRecord } from '../folder/soak-folder.ts';
+import { SoakFolder } from '../folder/soak-folder.ts';
+import type { SoakRecord } from '../folder/soak-record.ts';
 import { plansOf } from '../scenarios/planned.ts';
 import type { SoakReport } from './soak-report.ts';
 

@@ -4,7 +4,7 @@ import type { BaseComparison } from '../../../reports/model/base-comparison.ts';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { hasMetKnownPanic } from '../../../reports/wording/panics.ts';
 import { isFinal, type Reach, type SeedResult } from '../folder/seed-result.ts';
-import type { SoakPlan } from '../folder/soak-folder.ts';
+import type { SoakPlan } from '../folder/soak-record.ts';
 import { entryOfSeed } from '../scenarios/planned.ts';
 import { CombinationTotals } from '../scenarios/totals.ts';
 import { ExampleSeeds } from './example-seeds.ts';

@@ -7,8 +7,8 @@ import { countSituations, describeMissing } from '../../../reports/summary/situa
 import { joined } from '../../../reports/terminal/terminal.ts';
 import { EXIT } from '../../store/exit-code.ts';
 import { compareSeeds } from '../folder/seed-result.ts';
-import type { SoakRecord } from '../folder/soak-folder.ts';
 import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
+import type { SoakRecord } from '../folder/soak-record.ts';
 import { type JudgedScenario, judgeScenarios } from '../scenarios/judge.ts';
 import type { SoakEnd } from './soak-end.ts';
 import type { SoakReport } from './soak-report.ts';
