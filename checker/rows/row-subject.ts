@@ -1,21 +1,8 @@
 /** Which violations a row of the result states. A row turns red only for its own subject. */
 import type { Component } from '../../rules/evidence.ts';
 import { type Harm, harmsData } from '../../rules/harm.ts';
-import type { Label } from '../../rules/label.ts';
 import { declarationOf } from './catalogue.ts';
 import type { RunCheck } from './run-check.ts';
-
-/** What a row says of a violation. */
-export interface RowViolation {
-  readonly rule: string;
-  readonly harm: Harm;
-  /** Only in a soak. */
-  readonly seed?: string;
-  /** Present if `expected-findings` accepts it, or if its label does not fail the run. */
-  readonly isExpected?: true;
-  /** Only with `--base`. */
-  readonly label?: Label['name'];
-}
 
 /** A violation, or a check that could not decide. */
 interface Subject {

@@ -14,6 +14,7 @@
 import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { describeHarm } from '../../rules/harm.ts';
+import type { Label } from '../../rules/label.ts';
 import type { RuleDeclaration } from '../../rules/rule.ts';
 import type { SituationCounts, SituationName } from '../../rules/situations.ts';
 import type { ErrorSummary } from '../causes/error-summary.ts';
@@ -26,7 +27,6 @@ import type { JudgedFinding } from '../quota/mechanism-counts.ts';
 import type { MechanismEvidence } from '../quota/memory-mechanisms.ts';
 import type { PressureRecord } from '../quota/pressure-record.ts';
 import type { Downtime, RecoveryPeriod } from '../recovery/summary.ts';
-import type { RowViolation } from './row-subject.ts';
 
 export interface RunCheck<Counted extends Counters = Counters> {
   /** The name of its row, and of its counters in JSON. */
@@ -156,4 +156,16 @@ export function verdictRow(
   if (undecided === 0) return { verdict: 'valid', lines: [success] };
   const where = runs === 1 ? '' : ` in ${count(undecided)} of ${count(runs)} seeds`;
   return { verdict: 'unknown', lines: [`not fully checked${where}; ${figures}`] };
+}
+
+/** What a row says of a violation. */
+export interface RowViolation {
+  readonly rule: string;
+  readonly harm: Harm;
+  /** Only in a soak. */
+  readonly seed?: string;
+  /** Present if `expected-findings` accepts it, or if its label does not fail the run. */
+  readonly isExpected?: true;
+  /** Only with `--base`. */
+  readonly label?: Label['name'];
 }

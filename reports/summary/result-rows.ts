@@ -2,10 +2,11 @@
  * The rows below a verdict, of a run or of a soak. Each check words its own row from its counters
  * (`checker/rows/run-check.ts`). This file adds what concerns all checks.
  */
+
 import type { Counters } from '../../checker/counters.ts';
 import { RUN_CHECKS } from '../../checker/rows/catalogue.ts';
-import { isSubjectOf, type RowViolation } from '../../checker/rows/row-subject.ts';
-import type { Described, ResultRow, RunCheck } from '../../checker/rows/run-check.ts';
+import { isSubjectOf } from '../../checker/rows/row-subject.ts';
+import type { Described, ResultRow, RowViolation, RunCheck } from '../../checker/rows/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { worstFirst } from '../failures/rank.ts';
 import type { ResultCounters } from '../model/result-counters.ts';

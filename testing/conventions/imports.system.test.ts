@@ -17,9 +17,9 @@ test('every import of the repository goes in an allowed direction', async () => 
     [...roots].sort(byName),
   );
   expect(modules).toBeGreaterThanOrEqual(code.length);
-  expect(violations).toEqual([]);
+  expect.soft(violations).toEqual([]);
   // Files that import each other's types have to be read together.
-  expect(largestCycle.length, largestCycle.join('\n')).toBeLessThanOrEqual(10);
+  expect.soft(largestCycle.length, largestCycle.join('\n')).toBeLessThanOrEqual(10);
   expect(mutualFolders).toEqual(Object.keys(MUTUAL_FOLDERS));
   expect(mutualFolders.length).toBeLessThanOrEqual(5);
 });
