@@ -9,8 +9,8 @@ import {
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
+import { SCRIPT, type ScriptCounts } from '../../checker/contract/script-counts.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
-import { SCRIPT, type ScriptCounts } from '../../checker/rows/scripts.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { Choices } from '../shared/choices.ts';
 import { CaseClient } from '../shared/client/case-client.ts';

@@ -3,9 +3,9 @@ import { type CheckCollector, checkRule } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { quotaEnding } from '../errors/errors.ts';
 import type { Op } from '../history.ts';
-import { SCRIPT, type ScriptCounts } from '../rows/scripts.ts';
 import { isPartlyDecided } from './contract-checker.ts';
 import { EXECUTION, type ExecutionRecord, isBreaching } from './execution.ts';
+import { SCRIPT, type ScriptCounts } from './script-counts.ts';
 
 /** The operation of a statement that failed without pressure, or whose preparation failed. */
 export const SKIPPED = 'skipped';

@@ -13,6 +13,7 @@
 
 import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import type { Harm } from '../../rules/harm.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type { Label } from '../../rules/label.ts';
 import type { RuleDeclaration } from '../../rules/rule.ts';

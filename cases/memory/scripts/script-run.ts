@@ -14,7 +14,7 @@ import type { Aftermath, ExecutionRecord } from '../../../checker/contract/execu
 import { endingByUsage, UNATTRIBUTED } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import { operatorsIn } from '../../../checker/contract/operators.ts';
-import type { ScriptCounts } from '../../../checker/rows/scripts.ts';
+import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { Choices } from '../../shared/choices.ts';
 import { failureText, ignoreFailure } from '../../shared/responses.ts';

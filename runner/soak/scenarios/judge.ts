@@ -17,7 +17,6 @@ import { joinTargets } from '../../../reports/wording/target-name.ts';
 import type { Provocation } from '../../../rules/situations.ts';
 import { SETTING_LIST } from '../../settings/settings.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
-import { type Tolerance, toleranceOf } from '../summary/tolerance.ts';
 import {
   countSeeds,
   type Entry,
@@ -25,6 +24,7 @@ import {
   inRunningOrder,
   type PlannedScenario,
 } from './planned.ts';
+import { type Tolerance, toleranceOf } from './tolerance.ts';
 import { CombinationTotals } from './totals.ts';
 
 export interface ScenarioEvidence {

@@ -15,6 +15,7 @@ import type { Reach } from '../folder/seed-result.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
 import { plansOf } from '../scenarios/planned.ts';
+import type { Tolerance } from '../scenarios/tolerance.ts';
 import type { SoakCoverage } from './soak-coverage.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
 import type { SoakEnd, SoakEnding } from './soak-end.ts';
@@ -29,7 +30,6 @@ import type { Reachability } from './soak-reachability.ts';
 import type { SoakSummary } from './soak-summary.ts';
 import { targetOfSoak } from './soak-target.ts';
 import { causeOfSoak, judgeSoak } from './soak-verdict.ts';
-import type { Tolerance } from './tolerance.ts';
 
 /** Output of `soak --json`, and the source of its text, JUnit file and index row. */
 export interface SoakReport {

@@ -10,9 +10,9 @@ import { compareSeeds } from '../folder/seed-result.ts';
 import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
 import { type JudgedScenario, judgeScenarios } from '../scenarios/judge.ts';
+import { type Tolerance, toleranceOf } from '../scenarios/tolerance.ts';
 import type { SoakEnd } from './soak-end.ts';
 import type { SoakReport } from './soak-report.ts';
-import { type Tolerance, toleranceOf } from './tolerance.ts';
 
 export interface SoakVerdict extends Pick<SoakReport, 'verdict' | 'exitCode'> {
   readonly tolerance: Tolerance | undefined;
