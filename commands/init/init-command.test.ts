@@ -75,7 +75,7 @@ describe('wavetank init', () => {
     writeFileSync(at('harness.config.yaml'), 'target: local');
     expect((await wavetankIn(project, 'init')).stdout).toContain('to do: add known-tidb-defects');
     expect(readFileSync(at(WORKFLOW), 'utf8')).toContain('tiup install');
-    // Without scenarios, the soak would never end by itself.
+    // Without scenarios, the soak would run indefinitely.
     expect(readFileSync(at(WORKFLOW), 'utf8')).toContain("inputs.for || '30m'");
   });
 

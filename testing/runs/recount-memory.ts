@@ -10,7 +10,7 @@ import { join } from 'node:path';
 
 /** The wall clock of a simulated node when the run begins. */
 const START_MS = Date.UTC(2022, 1, 22, 20);
-/** No limit lies below this share of the quota. */
+/** The lowest soft limit, as a fraction of the quota. */
 const SOFT_LIMIT = 0.8;
 
 interface StoredOperation {

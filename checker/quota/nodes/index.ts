@@ -29,7 +29,7 @@ interface NodeProcess {
   readonly gc: GcTriggerRule;
   readonly alarm: AlarmRules;
   readonly tables: UsageTables;
-  /** By rule: the readings in a row, without any event between them, that have contradicted it. */
+  /** For each rule, the number of consecutive samples that contradict it since the last event. */
   readonly mismatches: Map<RuleId, number>;
   /** The rules that have had an event since their last confirmation. */
   readonly unconfirmed: Set<RuleId>;
@@ -39,7 +39,7 @@ export interface NodeCheckerOptions {
   readonly version: string;
   /**
    * A real node logs an event before it updates its tables and files. So those are wrong only if
-   * this many readings in a row disagree with the log. Absent: every event of a node is seen at once.
+   * this many consecutive samples disagree with the log. If absent, events are visible immediately.
    */
   readonly patience?: number;
 }

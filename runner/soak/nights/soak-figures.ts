@@ -27,7 +27,7 @@ const SEEDS_COMPARED = 10_000;
 
 /**
  * The figures of the first seeds that have any. The combinations of a soak share the `limit`, and
- * each stands in the place of a case, so that it is compared only with itself.
+ * each is a separate stratum, so that it is compared only with itself.
  */
 export function sampledSeeds(
   results: Iterable<SeedResult>,
