@@ -6,7 +6,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
-import { isPanicking } from '../../../checker/contract/go-stack.ts';
 import type { TargetKind } from '../../../nemesis/faults/targets.ts';
 import { localOptions } from '../../../runner/mysql-client/open-session.ts';
 import { createFile, removeOwn } from '../../../runner/store/claim/own-files.ts';
@@ -18,6 +17,7 @@ import { describeCrash } from '../logs/crashes.ts';
 import { ServerLog } from '../logs/server-log.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
 import type { CoverageFolder } from './coverage-folder.ts';
+import { FATAL_EXIT, namesOutage } from './failed-start.ts';
 import type { Guard } from './guard.ts';
 import { LastLines } from './last-lines.ts';
 import { bootstrapFlags, type Login } from './login.ts';
@@ -27,19 +27,6 @@ import { Shutdown } from './shutdown.ts';
 import { signalGroup } from './signal-group.ts';
 import { StartProgress } from './start-progress.ts';
 import { overrideConfig } from './tidb-config.ts';
-
-/** After a FATAL entry, and after any panic of TiKV or PD. Other Go panics have the code 2. */
-const FATAL_EXIT = 'exit code 1';
-
-/** How the clients of PD, etcd and TiKV say that they could not reach a server or a leader. */
-const UNREACHABLE = new RegExp(
-  [
-    'deadline.?exceeded|timed out|timeout|unavailable|connection (?:refused|reset)|no available connections',
-    'no.?leader|not.?leader|leader changed|mismatch leader',
-    String.raw`\[PD:client:|\[pd\] |\[tikv:900\d\]|from PD|ErrCancelStartEtcd|pd_client`,
-  ].join('|'),
-  'i',
-);
 
 const NOTICE_MS = 10_000;
 const PREPARE_LIMIT_MS = 600_000;
@@ -432,10 +419,4 @@ function accountOf(name: string | undefined) {
     throw new UsageError(`--target: user "${name}" does not exist`);
   }) as [number, number];
   return { uid, gid };
-}
-
-/** Whether a server has given up its start with a message that an outage of others explains. */
-function namesOutage(exit: string, { value, stack }: LoggedPanic): boolean {
-  const isGoPanic = value.startsWith('panic') || isPanicking(stack);
-  return exit === FATAL_EXIT && !isGoPanic && UNREACHABLE.test(value);
 }
