@@ -125,8 +125,6 @@ class Soak {
   /** Number of failed runs in this session, by signature. */
   private readonly savedRuns = new Map<string, number>();
   private readonly running = new Map<string, SeedInProgress>();
-  /** The wall time of the batches that run for a time, which come last. */
-  private timedMs = 0;
   /** The batches of which a seed has started in this session. */
   private readonly begun = new Set<Batch>();
   private summary: SoakSummary | undefined;
@@ -167,14 +165,18 @@ class Soak {
       sizes.reduce((all, size) => all + size, 0),
       batches.length === 1,
     );
-    this.timedMs = sum(batches.map(({ isTimed, forMs = 0 }) => (isTimed ? forMs : 0)));
+    // The timed batches come last, so the first of them starts the countdown.
+    const timedMs = sum(batches.map(({ isTimed, forMs = 0 }) => (isTimed ? forMs : 0)));
     const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
     const scheduled = runSchedule({
       batches,
       forMs: forMs && forMs - (now() - this.startedMs),
       now,
       isStopped: () => this.end.signal.aborted || stop.aborted || this.hasFirstFailure,
-      run: (seed, batch, endsAtMs) => this.oneSeed(seed, batch, endsAtMs),
+      run: (seed, batch, endsAtMs) => {
+        if (batch.isTimed) progress.endsIn(timedMs);
+        return this.oneSeed(seed, batch, endsAtMs);
+      },
     });
     const unwatch = watch?.(() => ({
       summary: this.summarySoFar(),
@@ -276,7 +278,6 @@ class Soak {
     const { progress, now } = this.request;
     const isFirst = !this.begun.has(batch);
     this.begun.add(batch);
-    if (batch.isTimed) progress.endsIn(this.timedMs);
     if (isFirst && batch.entry)
       progress.say(describeStart(batch.entry, batch.size, endsAtMs - now()));
     const running: SeedInProgress = {

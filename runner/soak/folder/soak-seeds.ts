@@ -102,3 +102,8 @@ export function seedsOf(shard: Shard | undefined, seeds: readonly string[]): rea
   if (shard === undefined) return seeds;
   return seeds.filter((_, i) => i % shard.of === shard.part - 1);
 }
+
+/** The number of seeds in intervals that do not overlap. */
+export function sizeOfRanges(intervals: readonly SeedInterval[]): number {
+  return intervals.reduce((sum, [from, to]) => sum + Number(to - from) + 1, 0);
+}

@@ -1,7 +1,7 @@
 /** Gives each combination of a soak seeds that no other has. */
 import { count, counted } from '../../../base/counted.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import { formatRanges, type SeedInterval } from '../folder/soak-seeds.ts';
+import { formatRanges, type SeedInterval, sizeOfRanges } from '../folder/soak-seeds.ts';
 
 export interface SeedDemand {
   /** Absent if it takes an equal share of the seeds that the others leave. */
@@ -22,7 +22,7 @@ export function divideSeeds(
   const own = fixed.map((seed, at) => (fixed.indexOf(seed) === at ? seed : undefined));
   const left = own.reduce((rest, seed) => (seed ? without(rest, BigInt(seed)) : rest), [...pool]);
   const wanted = demands.map((demand, at) => (own[at] === undefined ? demand.count : 0));
-  const size = left.reduce((sum, [from, to]) => sum + Number(to - from) + 1, 0);
+  const size = sizeOfRanges(left);
   let spare = size - wanted.reduce((sum: number, seeds = 0) => sum + seeds, 0);
   let sharers = wanted.filter((seeds) => seeds === undefined).length;
   if (spare < sharers) {

@@ -7,7 +7,7 @@ import { cached } from '../../../base/cached.ts';
 import { describeValues } from '../../../reports/wording/scenario-rows.ts';
 import type { SituationName } from '../../../rules/situations.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
-import { rangesOf, type SeedInterval, type Shard } from '../folder/soak-seeds.ts';
+import { rangesOf, type SeedInterval, type Shard, sizeOfRanges } from '../folder/soak-seeds.ts';
 
 export interface PlannedScenario {
   readonly name: string;
@@ -94,7 +94,7 @@ export function* seedsOfEntry(
 
 /** The number of those seeds, of which there may be a million. */
 export function countSeeds({ intervals, index }: Entry, shard: Shard | undefined): number {
-  const all = intervals.reduce((sum, [from, to]) => sum + Number(to - from) + 1, 0);
+  const all = sizeOfRanges(intervals);
   const { part = 1, of = 1 } = shard ?? {};
   const first = (((part - 1 - index) % of) + of) % of;
   return Math.max(0, Math.ceil((all - first) / of));
