@@ -29,14 +29,19 @@ const VARIANTS = [
   ['--nemesis=none'],
   ['--nemesis=short_kill_tikv_1node,shuffle-leader-scheduler'],
   ['--nemesis=none', '--tidb-version=v5.5.0-nightly', '--quota-probe=on', '--known-panic=expect'],
-  ['--nemesis=none', '--quota-probe=off', '--server-memory-limit=1MB', '--scale=1/1024'],
 ];
+
+/** The verification is the only statement under pressure. */
+const ALONE = ['--nemesis=none', '--quota-probe=off', '--seed=1'];
 
 /** A soak generates every setting that is not given. With an age, it adds no readers or limits. */
 const PINS = [
-  ...['--nemesis=none', '--tidb-version=v8.5.0', '--preset=oom', '--scale=1/64'],
+  ...['--nemesis=none', '--known-panic=expect', '--preset=oom', '--scale=1/64'],
   ...['--quota-probe=on', '--oom-action=cancel', '--executor-concurrency=5', '--ledger-age=1s'],
 ];
+
+/** The cancellations of the first night are the panics of the second. */
+const NIGHTS = { '1..2': 'v8.5.0', '3..4': 'v6.5.0' };
 
 const PLAN = `faults:
   - { at: 1s, until: 40s, fault: point, target: memory.early-spill, parameters: { percent: 5 } }
@@ -59,6 +64,10 @@ function breachesOf(statements: readonly RecountedStatement[]) {
   };
 }
 
+function killedBelowQuota(statements: readonly RecountedStatement[]): number {
+  return statements.filter((one) => one.ending === 'killed' && one.breachUs === undefined).length;
+}
+
 function phrase(words: string, n: number): string {
   return n === 0 ? '' : `${words} ${n === 1 ? 'once' : `${n} times`}`;
 }
@@ -77,6 +86,7 @@ function expectTotals(
   expect(text.includes('outgrew its quota')).toBe(breachesOf(own).total > 0);
   expect(text).toContain(phrase('it spilled', times(own, 'spilled')));
   expect(text).toContain(phrase('was cancelled', breachesOf(own).cancelled));
+  expect(text).toContain(phrase("was killed by the server's limit", killedBelowQuota(own)));
   expect(text).toContain(phrase('panicked', times(own, 'panicked')));
 }
 
@@ -152,12 +162,25 @@ test('a spill that a fault point has forced is no breach, and is drawn as forced
   expect(times(all, 'forced')).toBeGreaterThan(0);
 });
 
+test('a verification that has only passed the soft limit has not outgrown its quota', async () => {
+  const short = LEDGER.map((flag) => (flag.startsWith('--run-time') ? '--run-time=15s' : flag));
+  const all = await expectTrueRun([...short, ...ALONE]);
+  expect(Math.max(...all.map(({ share }) => share))).toBeGreaterThanOrEqual(0.8);
+  expect(breachesOf(all).total).toBe(0);
+});
+
+test("a verification that the server's limit has killed is counted as that", async () => {
+  const limit = ['--server-memory-limit=1MB', '--scale=1/1024'];
+  const all = await expectTrueRun([...LEDGER, ...ALONE, ...limit]);
+  expect(killedBelowQuota(all)).toBeGreaterThan(0);
+});
+
 test('a soak adds up its seeds, and a comparison of two has the same figures', async () => {
   const home = temporaryFolder();
   const nights = [];
-  for (const seeds of ['1..2', '3..4']) {
+  for (const [seeds, version] of Object.entries(NIGHTS)) {
     const flags = [`--seeds=${seeds}`, `--out=${seeds}`, '--jobs=1', '--keep-passing', ...PINS];
-    const args = [PROGRAM, 'soak', ...LEDGER, ...flags];
+    const args = [PROGRAM, 'soak', ...LEDGER, ...flags, `--tidb-version=${version}`];
     const { stdout } = await execa(process.execPath, args, { cwd: home });
     const files = readdirSync(join(home, seeds), { recursive: true, encoding: 'utf8' });
     const folderOf = (name: string): string[] =>
@@ -173,6 +196,14 @@ test('a soak adds up its seeds, and a comparison of two has the same figures', a
   const folders = nights.map(({ soak }) => soak);
   const { stdout } = await wavetankIn(home, 'report', ...folders, '--json', '--no-open');
   const { figures } = JSON.parse(stdout) as ResultComparison;
-  const { a, b } = figures.find(({ name }) => name === 'quota breaches that spilled') ?? {};
-  expect([a, b]).toEqual(nights.map(({ spilled, total }) => expect.closeTo(spilled / total)));
+  const shares = {
+    spilled: nights.map(({ spilled, total }) => spilled / total),
+    panicked: nights.map(({ panicked, total }) => panicked / total),
+    'were cancelled or panicked': nights.map((one) => (one.cancelled + one.panicked) / one.total),
+  };
+  expect(shares.panicked.map(Math.sign)).toEqual([0, 1]);
+  for (const [words, recounted] of Object.entries(shares)) {
+    const { a, b } = figures.find(({ name }) => name === `quota breaches that ${words}`) ?? {};
+    expect([a, b], words).toEqual(recounted.map((share) => expect.closeTo(share)));
+  }
 });
