@@ -92,6 +92,8 @@ export interface SeedResult extends FailureAdvice {
   readonly combinations?: string;
   /** The styles, schema changes, table features and switches that ran, separated by commas. */
   readonly dimensions?: string;
+  /** On real servers: what was asked for and did not happen, such as a fault; absent if nothing. */
+  readonly shortfalls?: readonly string[];
   /** The seeds that its local cluster had run before; absent for a new cluster. */
   readonly earlierSeeds?: readonly string[];
   /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */

@@ -57,6 +57,7 @@ export function resultOfRun(
     ...(summary && expectedOfRun(summary)),
     ...(summary && adviceOf([summary])),
     ...(summary && dimensionsOfRun(summary)),
+    ...(summary?.servers?.shortfalls[0] && { shortfalls: summary.servers.shortfalls }),
     ...(summary?.servers?.earlierSeeds && { earlierSeeds: summary.servers.earlierSeeds }),
     hash: summary?.hash ?? '',
     compared,

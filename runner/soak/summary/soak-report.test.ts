@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { sampleResult, sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
+import { rowsOfSoak } from './soak-rows.ts';
 
 function outcomesOf(...outcomes: SoakOutcome[]) {
   return outcomes.map((outcome, i) => sampleResult(String(i + 1), { outcome, check: 'x' }));
@@ -39,6 +40,18 @@ describe('the report of a soak', () => {
     ]);
     expect(failures[0]?.command).toBe('npx wavetank run ledger --seed=10');
     expect(failures[0]?.runDir).toBe('runs/10/ledger/20261121T094631Z-10');
+  });
+
+  test('names the faults that its seeds could not inject, the most frequent first', () => {
+    const [noSkew, noKill] = ['mix injects no clock skew', 'the run omits 1 fault of the plan'];
+    const report = sampleSoakReport([
+      sampleResult('1', { shortfalls: [noSkew, noKill] }),
+      sampleResult('2', { shortfalls: [noKill], outcome: 'invalid' }),
+    ]);
+    expect(rowsOfSoak(report).find(({ name }) => name === 'left out')?.lines).toEqual([
+      `in 2 seeds, ${noKill}`,
+      `in 1 seed, ${noSkew}`,
+    ]);
   });
 
   test('has a group for each finding of seeded defects, the smallest run first', () => {

@@ -115,6 +115,8 @@ export interface SoakReport {
   readonly dimensions?: Readonly<Record<string, number>>;
   /** The combination that its seeds avoided because of `known-tidb-defects`. */
   readonly leftOut?: string;
+  /** On real servers: the number of seeds with each shortfall, such as an impossible fault. */
+  readonly shortfalls?: Readonly<Record<string, number>>;
   /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
@@ -240,6 +242,7 @@ function testedIn(summary: SoakSummary, plan: SoakPlan) {
   return {
     searched: { cases: summary.cases.toRecord(), operations, faults, events },
     ...(leftOut && { leftOut }),
+    ...(summary.shortfalls.names().length > 0 && { shortfalls: summary.shortfalls.toRecord() }),
     ...summary.coverage.fields(),
     rowViolations: violationsByRow(summary.examples.all()),
     ...(summary.hasMetKnownPanic && { metKnownPanic: true as const }),

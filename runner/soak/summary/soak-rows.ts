@@ -14,6 +14,8 @@ import { CHECKER_FAILED } from '../../../rules/guard.ts';
 import { expectedRows } from './expected-findings.ts';
 import type { SoakReport } from './soak-report.ts';
 
+const SHOWN_SHORTFALLS = 5;
+
 /**
  * The worst harm with its seed, the known panic if the soak has passed with it, and how many causes
  * are new; empty if there is none of these. Workflows read the harm first and the counts last.
@@ -34,7 +36,7 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
     ...expectedViolations,
   ];
   const remarks = [
-    ...rowWith('left out', [leftOut]),
+    ...rowWith('left out', [leftOut, ...describeShortfalls(report)]),
     ...expectedRows(report),
     ...baseRows(report.base, compared, report.folder),
   ];
@@ -52,6 +54,15 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
     ...undecidedRows(report),
     notCheckedRow({ counters, unexercised: coverage?.notExercised ?? [] }),
   ];
+}
+
+/** The most frequent ones. Each seed's own result has all of its own. */
+function describeShortfalls({ shortfalls = {} }: SoakReport): string[] {
+  const lines = Object.entries(shortfalls)
+    .sort(([, a], [, b]) => b - a)
+    .map(([line, seeds]) => `in ${counted(seeds, 'seed')}, ${line}`);
+  const others = lines.splice(SHOWN_SHORTFALLS);
+  return others.length === 0 ? lines : [...lines, `${count(others.length)} more, in summary.json`];
 }
 
 /** A seed whose worker has died has no counters, and an earlier release left out failed seeds. */

@@ -42,6 +42,7 @@ export class SoakSummary {
   readonly targets = new Set<string>();
   readonly cases = new NameCounts();
   readonly nemeses = new NameCounts();
+  readonly shortfalls = new NameCounts();
   readonly reach = new CounterSum<Partial<Omit<Reach, 'case'>>>();
   readonly coverage = new CoverageTotals();
   readonly dimensions = new DimensionTotals();
@@ -74,6 +75,7 @@ export class SoakSummary {
     if (wallSeconds > 0) this.speeds.push(simulatedSeconds / wallSeconds);
     if (target !== undefined) this.targets.add(target);
     for (const name of nemeses.length === 0 ? ['none'] : nemeses) this.nemeses.add(name);
+    for (const line of result.shortfalls ?? []) this.shortfalls.add(line);
     if (reach !== undefined) this.addReach(reach);
     if (base !== undefined) this.addComparison(base);
     this.coverage.add(result);
