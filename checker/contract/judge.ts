@@ -49,7 +49,13 @@ import {
   panicViolation,
 } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
-import { DIFFERENT_ROWS, GOROUTINES, MISSING_ROWS, symptomOfText } from './signature.ts';
+import {
+  CLOSED_BY_KILL,
+  DIFFERENT_ROWS,
+  GOROUTINES,
+  MISSING_ROWS,
+  symptomOfText,
+} from './signature.ts';
 import { triggersOf } from './triggers.ts';
 
 const MIB = 2 ** 20;
@@ -189,7 +195,7 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractVio
     return {
       kind: 'wrong error',
       rule: 'quota.clean-cancel',
-      symptom: 'killing the query closed its connection',
+      symptom: CLOSED_BY_KILL,
       expected: 'KILL QUERY and max_execution_time leave the connection open',
       observed: `the connection was closed after the ${event}`,
     };

@@ -11,6 +11,8 @@ export const DIFFERENT_ROWS = 'different rows';
 
 export const GOROUTINES = 'goroutines';
 
+export const CLOSED_BY_KILL = 'killing the query closed its connection';
+
 /** The rows that an operator loses may reach the client as other values of an outer one. */
 const ROW_SYMPTOMS: readonly string[] = [MISSING_ROWS, DIFFERENT_ROWS];
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { CLOSED_BY_KILL } from '../contract/signature.ts';
 import {
   countMechanisms,
   type JudgedFinding,
@@ -69,6 +70,16 @@ describe('the verdict of a mechanism', () => {
     expect(verdicts({ pressure: [FULL, PANIC], findings: [panics(count)] })).toEqual({
       cancel: 'violated',
       'tmp-storage-limit': verdict,
+    });
+  });
+
+  it('is not affected by a KILL that closes its connection', () => {
+    const parts = { kind: 'wrong error', symptom: CLOSED_BY_KILL } as const;
+    const findings = [{ signature: 'KILL', rule: 'quota.clean-cancel', parts, count: 1 } as const];
+    const cancelled = record({ action: 'cancel', reason: 'quota' }, 'cancelled');
+    expect(verdicts({ pressure: [FULL, cancelled], findings })).toEqual({
+      cancel: 'held',
+      'tmp-storage-limit': 'held',
     });
   });
 

@@ -10,6 +10,7 @@ import {
 } from '../checker.ts';
 import type { ContractFinding } from '../contract/finding.ts';
 import { ROW_CONTAINER } from '../contract/operators.ts';
+import { CLOSED_BY_KILL } from '../contract/signature.ts';
 import { countDuringFaults } from './breach-counts.ts';
 import {
   MECHANISM_NAMES,
@@ -114,8 +115,12 @@ function withoutRecordedPanics(
   return total > recorded ? findings : findings.filter((finding) => !panics.includes(finding));
 }
 
-/** A finding that names its operators clears the spills of all others. */
-function suspectsOf({ rule, parts: { suspects = [] } }: JudgedFinding): MechanismName[] {
+/**
+ * A finding that names its operators clears the spills of all others. KILL shares its rule with the
+ * cancellations of memory control, but is none of the mechanisms.
+ */
+function suspectsOf({ rule, parts: { symptom, suspects = [] } }: JudgedFinding): MechanismName[] {
+  if (symptom === CLOSED_BY_KILL) return [];
   return guardedBy(rule).filter((name) => {
     const { operator }: MemoryMechanism = MEMORY_MECHANISMS[name];
     if (operator === undefined || suspects.length === 0) return true;
