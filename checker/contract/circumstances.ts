@@ -22,6 +22,7 @@ const APPLIES: Readonly<Record<Circumstance, (record: ExecutionRecord) => boolea
   // The older hash join logs its spill as that of a row container.
   'partitioned join spill': ({ spilledBy = [] }) => spilledBy.includes('HashJoin'),
   cancellation: wasCancelled,
+  'full storage': ({ error = '' }) => isOutOfSpace(error),
   'lost lock': ({ mayHaveLostLock }) => mayHaveLostLock === true,
 };
 

@@ -160,6 +160,7 @@ export type Circumstance =
   | 'possible spill'
   | 'partitioned join spill'
   | 'cancellation'
+  | 'full storage'
   | 'lost lock';
 
 /** An execution under pressure, with all that is known about it. */

@@ -122,7 +122,9 @@ export function isNamed(signature: string, { signatures, triggers = [] }: TidbDe
 export function hasNeeds(finding: DefectExample, { needs = {} }: TidbDefect): boolean {
   const { sql, plan = '', observed, stack = '', scenario, circumstances } = finding;
   const isKilled = triggerOf(scenario?.event) === 'KILL';
-  const hasFullStorage = scenario?.server?.tmpStorageQuotaBytes !== undefined;
+  const hasFullStorage =
+    scenario?.server?.tmpStorageQuotaBytes !== undefined ||
+    circumstances?.includes('full storage') === true;
   return (
     // A saved finding may have no circumstances, and keeps its mark.
     (needs.circumstance === undefined || (circumstances?.includes(needs.circumstance) ?? true)) &&

@@ -16,6 +16,12 @@ import { clipped } from './crash-line.ts';
 import { crashIn } from './crashes.ts';
 import { panicIn } from './recovered-panic.ts';
 
+export interface LoggedSpill {
+  readonly operator: string;
+  /** That of its statement. */
+  readonly quotaBytes: number | undefined;
+}
+
 /** The kinds of event, each with its data. */
 export interface LogEvents {
   /** A new process, with its banner. */
@@ -25,8 +31,7 @@ export interface LogEvents {
   readonly alarm: LoggedAlarm & { readonly ms: number };
   /** One that was recovered, whatever its value. */
   readonly panic: LoggedPanic;
-  /** The operator. */
-  readonly spill: string;
+  readonly spill: LoggedSpill;
   /** The connection to which a memory limit has sent the kill signal. */
   readonly limitKill: string;
 }
@@ -70,12 +75,12 @@ export function eventsIn(entry: LogEntry): Partial<LogEvents> {
   if (BANNER.test(message)) return { start: message };
   const alarm = entry.has(MAY_HAVE_ALARM) && alarmIn(entry);
   const panic = entry.has(MAY_HAVE_PANIC) && panicIn(entry);
-  const spill = SPILL.test(message) && SPILLERS.find(([file]) => entry.has(file))?.[1];
+  const operator = SPILL.test(message) && SPILLERS.find(([file]) => entry.has(file))?.[1];
   const limitKill = entry.has(LIMIT_KILL) && entry.text('connection ID');
   return {
     ...(alarm && { alarm: { ...alarm, ms } }),
     ...(panic && { panic }),
-    ...(spill && { spill }),
+    ...(operator && { spill: { operator, quotaBytes: entry.number('quota') } }),
     ...(limitKill && { limitKill }),
   };
 }

@@ -167,7 +167,10 @@ class ContractListener implements StatementListener {
       if (record)
         await observed.report(Promise.resolve(withExcuse(record, observed, fromUs)), fromUs);
     } else if (steps.isUnderPressure && KEEPS_TRANSACTION.test(sql))
-      await observer.attributeSpill(() => ({ ...steps.recordOf(sql), ending: 'completed' }));
+      await observer.attributeSpill(steps.quotaBytes, fromUs, () => ({
+        ...steps.recordOf(sql),
+        ending: 'completed',
+      }));
   }
 
   private async executionOf(

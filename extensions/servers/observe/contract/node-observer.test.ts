@@ -6,6 +6,7 @@ import { endingOf } from '../../../../cases/shared/pressure/executor.ts';
 import { ignoreFailure } from '../../../../cases/shared/responses.ts';
 import { ContractChecker } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
+import { markKnownDefects } from '../../../../checker/contract/known-defects.ts';
 import { ConnectionLost, SqlError } from '../../../../cluster/shared/errors.ts';
 import { ClientReports } from '../../../../runner/phases/client-reports.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
@@ -56,6 +57,14 @@ const BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
     logs: '[topn_spill.go:1] ["memory exceeds quota, spill to disk now."]',
     leaks: 'chunk1',
   },
+  'SELECT out_of_space': {
+    error: new SqlError(1105, 'Out Of Quota For Local Temporary Space!'),
+    logs: '[sort_spill.go:1] ["memory exceeds quota, spill to disk now."] [quota=5000]',
+    leaks: 'chunk3',
+  },
+  'SELECT aggregated': {
+    logs: '[agg_spill.go:1] ["memory exceeds quota, set aggregate mode to spill-mode"] [quota=6000]',
+  },
 };
 
 /** `streamed`: as from Kubernetes. `fetched`: as by a log command, after the run. */
@@ -101,9 +110,10 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
     if (leaks) writeFileSync(join(folder, leaks), '');
   };
   let sessions = 0;
-  let nowUs = 0;
+  let skippedUs = 0;
+  const nowUs = (): number => skippedUs + 1000 * performance.now();
   const connect = async () => fakeSession(++sessions, act);
-  const reports = new ClientReports({ nowUs: () => nowUs, nodes: () => [] });
+  const reports = new ClientReports({ nowUs, nodes: () => [] });
   const node = { name: 'tidb-0', reports, connect };
   const hasLateLog = kind === 'streamed' || kind === 'fetched';
   const observer = new NodeObserver({ ...node, hasLateLog }, monitor);
@@ -115,7 +125,7 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
       if (BEHAVIOURS[sql]?.error !== INTERRUPTED) continue;
       // Only a client that has applied the pressure on purpose reports such an error.
       const record = { sql, quotaBytes: 5000, ...endingOf(INTERRUPTED) };
-      await session.observed.report(Promise.resolve(record), nowUs);
+      await session.observed.report(Promise.resolve(record), nowUs());
     }
   };
   await Promise.all(scripts.map(run));
@@ -124,8 +134,8 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
     if (step === kind) monitor.lateLogs = [collected];
     if (step === 'fetched') await observer.finish();
     observer.collect(step === 'fetched');
-    for (const { record } of reports.records.splice(0)) checker.add(record, nowUs);
-    nowUs += 10_000_000;
+    for (const { record } of reports.records.splice(0)) checker.add(record, nowUs());
+    skippedUs += 10_000_000;
   }
   return checker.groups.findings();
 }
@@ -171,6 +181,16 @@ test('a leak belongs to the statement that spilled, not to the next that fails',
   expect(await findingsOf('file', [QUOTA, 'SELECT leaking', 'SELECT cancelled'])).toMatchObject([
     { signature: 'leak: temporary files in TopN', sql: 'SELECT leaking' },
   ]);
+});
+
+test('a leak belongs to its writer, although another statement has spilled and ended first', async () => {
+  const other = ['SET tidb_mem_quota_query = 6000', 'SELECT aggregated'];
+  const findings = await findingsOf('file', other, [QUOTA, 'SELECT out_of_space']);
+  expect(findings).toMatchObject([
+    { signature: 'leak: temporary files in Sort', sql: 'SELECT out_of_space' },
+  ]);
+  const [marked] = markKnownDefects(findings.map((one) => ({ ...one, version: 'TiDB v8.5.3' })));
+  expect(marked?.knownDefect?.issue).toBe(63216);
 });
 
 test('a leak that is decided later shows that its statement was cancelled', async () => {

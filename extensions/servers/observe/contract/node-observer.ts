@@ -24,6 +24,7 @@ import type { SqlNode } from '../../connect/sql-node.ts';
 import type { ForeignLog } from '../../logs/foreign/foreign-log.ts';
 import type { Leak, ServerMonitor } from '../evidence/server-monitor.ts';
 import { LogClaims } from './log-claims.ts';
+import { SpillClaims } from './spill-claims.ts';
 
 /** Workers may still log or spill when the client already has their error. */
 const WORKERS_MS = 20;
@@ -53,8 +54,7 @@ export class NodeObserver {
   /** The ids of Wavetank's connections. */
   private readonly connections = new Set<string>();
   private crash: LoggedPanic | undefined = undefined;
-  /** The operators that have logged a spill since the last statement under pressure. */
-  private readonly spilledBy = new Set<string>();
+  private readonly spills = new SpillClaims();
   /** The connections whose present statement a memory limit has killed, according to the log. */
   private readonly killedByLimit = new Set<string>();
   private readonly examinations = new Set<Promise<unknown>>();
@@ -65,7 +65,9 @@ export class NodeObserver {
     readonly node: ObservedNode,
     readonly monitor: ServerMonitor<ExecutionRecord>,
     readonly claims: LogClaims = new LogClaims(node.hasLateLog === true),
-  ) {}
+  ) {
+    monitor.writerAt = (modifiedMs) => this.spills.writerAt(modifiedMs);
+  }
 
   opened(connection: string): void {
     if (this.connections.has(connection)) {
@@ -98,8 +100,10 @@ export class NodeObserver {
       panics.push(...others.map(({ panic }) => panic));
     }
     const hasLog = node.hasLateLog || monitor.has('log');
+    const spilledBy = this.spillsOf(seen.quotaBytes, fromUs);
+    this.noteEnd({ ...seen, spilledBy }, fromUs);
     return {
-      spilledBy: this.takeSpills(),
+      spilledBy,
       panics,
       ...(this.killedByLimit.delete(connection) && { wasKilledByLimit: true }),
       ...(hasLog &&
@@ -130,10 +134,17 @@ export class NodeObserver {
   }
 
   /** Otherwise the files of a statement that completed would count against the next that fails. */
-  async attributeSpill(describe: () => ExecutionRecord): Promise<void> {
+  async attributeSpill(
+    quotaBytes: number,
+    fromUs: number,
+    describe: () => ExecutionRecord,
+  ): Promise<void> {
     this.readLog();
-    const spilledBy = this.takeSpills();
-    if (spilledBy.length > 0) await this.monitor.attribute({ ...describe(), spilledBy });
+    const spilledBy = this.spillsOf(quotaBytes, fromUs);
+    if (spilledBy.length === 0) return;
+    const record = { ...describe(), spilledBy };
+    this.noteEnd(record, fromUs);
+    await this.monitor.attribute(record);
   }
 
   /** Finds out now whether a statement hangs, because the next kill of the node would hide it. */
@@ -214,10 +225,13 @@ export class NodeObserver {
     }
   }
 
-  private takeSpills(): string[] {
-    const operators = [...this.spilledBy];
-    this.spilledBy.clear();
-    return operators;
+  private spillsOf(quotaBytes: number, fromUs: number): string[] {
+    return this.isSerial ? this.spills.takeAll() : this.spills.under(quotaBytes, fromUs);
+  }
+
+  private noteEnd(record: ExecutionRecord, fromUs: number): void {
+    const durationMs = (this.node.reports.cluster.nowUs() - fromUs) / 1000;
+    if (!this.isSerial) this.spills.ended(record, durationMs);
   }
 
   private takeCrash(): LoggedPanic | undefined {
@@ -233,8 +247,8 @@ export class NodeObserver {
 
   private readLog(failed?: string): void {
     const { hasLateLog, isOwn, reports } = this.node;
-    const { spilledBy = [], panics = [], crash } = this.monitor.logged(failed);
-    for (const operator of spilledBy) this.spilledBy.add(operator);
+    const { spills = [], panics = [], crash } = this.monitor.logged(failed);
+    for (const spill of spills) this.spills.add(spill, reports.cluster.nowUs());
     // A late entry may be that of an earlier statement of its connection.
     for (const id of this.monitor.logs.flatMap((log) => log.take('limitKill')))
       if (!hasLateLog && this.connections.has(id)) this.killedByLimit.add(id);

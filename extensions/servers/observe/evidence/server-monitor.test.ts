@@ -11,7 +11,7 @@ import { signatureOf } from '../../../../checker/contract/signature.ts';
 import { logOf } from '../../testing/sample-logs.ts';
 import { statementGoroutines } from './goroutines.ts';
 import { peakHeld } from './heap-profile.ts';
-import { type EvidenceSources, ServerMonitor } from './server-monitor.ts';
+import { type EvidenceSources, type Logged, ServerMonitor } from './server-monitor.ts';
 import { SpillWatch } from './spill-watch.ts';
 
 const recorded = (name: string): string =>
@@ -50,7 +50,7 @@ function signaturesOf(seen: Partial<ExecutionRecord> | undefined): string[] {
   );
 }
 
-async function logged(text: string): Promise<Partial<ExecutionRecord>> {
+async function logged(text: string): Promise<Logged> {
   const { monitor } = await watched({ log: logOf(text.split('\n')) });
   return monitor.logged();
 }
@@ -71,7 +71,7 @@ test('the same panic is a finding if it reaches the loop of the connection', asy
 test('a panic with any other text is a finding, and a spill names its operator', async () => {
   const seen = await logged(recorded('worker-panic.log'));
   expect(signaturesOf(seen)).toEqual(['worker panic: serialization.SerializeInterface']);
-  expect(seen.spilledBy).toEqual(['HashAgg']);
+  expect(new Set(seen.spills?.map(({ operator }) => operator))).toEqual(new Set(['HashAgg']));
 });
 
 test('a panic that nothing recovers is a dead server, named by its frame', async () => {

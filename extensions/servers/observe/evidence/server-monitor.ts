@@ -8,6 +8,7 @@ import { formatFlags } from '../../../../base/format-command.ts';
 import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
 import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
+import type { LoggedSpill } from '../../logs/log-events.ts';
 import type { LogWatch } from '../../logs/log-watch.ts';
 import type { ServerLog } from '../../logs/server-log.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
@@ -51,6 +52,10 @@ const FAILED_START = /^main\.main$/m;
 
 export type Leak = Pick<Aftermath, 'leakedFiles' | 'leaksOnlyChunks' | 'leakedGoroutines'>;
 
+export interface Logged extends Pick<Aftermath, 'panics' | 'crash'> {
+  readonly spills?: readonly LoggedSpill[];
+}
+
 interface Remains {
   readonly files: readonly string[];
   readonly goroutines: readonly Goroutine[];
@@ -65,6 +70,8 @@ const OLD = Symbol('old');
 export class ServerMonitor<Origin> {
   /** Without a file, the logs that a command or Kubernetes delivers, of all SQL servers. */
   lateLogs: readonly ServerLog[] = [];
+  /** Beside other statements, the first to end after a file has appeared need not be its owner. */
+  writerAt: (modifiedMs: number) => Origin | undefined = () => undefined;
   /** By file name or goroutine id. */
   private origins = new Map<string, Origin | typeof OLD>();
   /** By the same keys: when each was first seen, and when first without a statement to own it. */
@@ -121,18 +128,18 @@ export class ServerMonitor<Origin> {
    *
    * @param failed a connection whose statement has failed, which the right log must show
    */
-  logged(failed?: string): Aftermath {
+  logged(failed?: string): Logged {
     const { logs } = this;
     if (failed !== undefined) this.evidence.watch?.expectEntryOf(failed);
     for (const log of logs) log.read();
     const panics = logs.flatMap((log) => log.take('panic'));
-    const spilledBy = [...new Set(logs.flatMap((log) => log.take('spill')))];
+    const spills = logs.flatMap((log) => log.take('spill'));
     const crash = logs
       .flatMap((log) => log.take('crash'))
       .find(({ stack }) => !FAILED_START.test(stack));
     return {
       ...(panics.length > 0 && { panics }),
-      ...(spilledBy.length > 0 && { spilledBy }),
+      ...(spills.length > 0 && { spills }),
       ...(crash && { crash }),
     };
   }
@@ -194,9 +201,10 @@ export class ServerMonitor<Origin> {
 
   private byOrigin({ files, goroutines }: Remains): Map<Origin, Leak> {
     const byOrigin = new Map<Origin, { files: string[]; goroutines: Goroutine[] }>();
-    const of = (key: string) =>
-      cached(byOrigin, this.origins.get(key) as Origin, () => ({ files: [], goroutines: [] }));
-    for (const name of files) of(name).files.push(name);
+    const of = (key: string, origin = this.origins.get(key) as Origin) =>
+      cached(byOrigin, origin, () => ({ files: [], goroutines: [] }));
+    for (const name of files)
+      of(name, this.writerAt(this.evidence.spills?.lastWriteMs(name) ?? 0)).files.push(name);
     for (const goroutine of goroutines) of(goroutine.id).goroutines.push(goroutine);
     const leakOf = (left: Remains): Leak => ({
       ...(left.files.length > 0 && {

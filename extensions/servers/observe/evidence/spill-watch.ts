@@ -44,6 +44,11 @@ export class SpillWatch {
     }
   }
 
+  /** Undefined if the file is gone. */
+  lastWriteMs(name: string): number | undefined {
+    return ifPossible(() => statSync(join(this.folder, name)).mtimeMs);
+  }
+
   /** Whether it is the server's folder: the server names it, or it has changed since. */
   belongsTo(configuredPath: string | undefined): boolean {
     return (

@@ -35,7 +35,7 @@ export class LoggedActions {
     const entry = new LogEntry(line, node, '');
     const [consumed = 0, quotaBytes = 0] = [entry.number('consumed'), entry.number('quota')];
     const reason = consumed >= quotaBytes ? 'quota' : 'soft limit';
-    const { spill: operator } = eventsIn(entry);
+    const operator = eventsIn(entry).spill?.operator;
     if (operator) this.unclaimed.push({ atUs, action: 'spill', reason, operator, quotaBytes });
     else if (entry.message.includes('destroy one token')) {
       this.unclaimed.push({ atUs, action: 'rate limit', reason: 'quota', quotaBytes });
