@@ -8,6 +8,7 @@ test.each([
   'TiDB None',
   'TiDB of unknown version',
   'v8.4.0-this-is-a-placeholder',
+  'TiDB v8.2.0-alpha-4079-g9a5c8821c6-dirty',
   undefined,
 ])('a build with the version %s counts as master', (version) => {
   expect(cancelsWithoutPanic(version)).toBe(true);
@@ -15,9 +16,12 @@ test.each([
   expect(atLeast(version, [9, 0])).toBe(true);
 });
 
-test.each(['TiDB v7.5.5', 'v5.5.0-nightly', 'v6.5.0-12-gb52e9d-dirty', ''])(
-  'a build with the version %s does not',
-  (version) => {
-    expect(cancelsWithoutPanic(version)).toBe(false);
-  },
-);
+test.each([
+  'TiDB v7.5.5',
+  'v5.5.0-nightly',
+  'v6.5.0-12-gb52e9d-dirty',
+  'v7.1.0-alpha-1072-gb52e9d',
+  '',
+])('a build with the version %s does not', (version) => {
+  expect(cancelsWithoutPanic(version)).toBe(false);
+});

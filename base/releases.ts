@@ -94,12 +94,21 @@ export function fixOf(
 
 const PATCH = /\d+\.\d+\.(\d+)/;
 
+/** `git describe` adds the number of commits since the tag, and the hash. */
+const COMMITS_SINCE_TAG = /-(\d+)-g[\da-f]+/;
+
+/** From its first tag to the end of its branch, v7.1 has had about 1,100, and v8.1 about 500. */
+const MAX_COMMITS_OF_LINE = 2000;
+
 /**
  * A build in a clone without tags reports the hash of its commit, and a plain `go build` of v8.5 or
- * master `v8.4.0-this-is-a-placeholder`.
+ * master `v8.4.0-this-is-a-placeholder`. A fork does not receive later tags, so its master counts
+ * on from an old one, as in `v8.2.0-alpha-4079-g9a5c8821c6`.
  */
 function namesRelease(version: string | undefined): version is string {
-  return version !== undefined && /\d\.\d/.test(version) && !version.includes('placeholder');
+  if (version === undefined || version.includes('placeholder')) return false;
+  const commits = Number(COMMITS_SINCE_TAG.exec(version)?.[1] ?? 0);
+  return /\d\.\d/.test(version) && commits <= MAX_COMMITS_OF_LINE;
 }
 
 function isFrom(version: string, first: string): boolean {
