@@ -2,7 +2,7 @@
 const assert = require('node:assert');
 const { join } = require('node:path');
 
-const WALLET = join(__dirname, '../../../examples/wallet');
+const WALLET = join(__dirname, '../../../../examples/wallet');
 const CUTS = ['app-0', 'app-1'].map((target) => {
   return { at: '1s', until: '6s', fault: 'cut', target, parameters: { percent: 10 } };
 });
