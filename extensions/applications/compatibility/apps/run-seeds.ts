@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { type Op, simulate } from 'wavetank';
 import { type Application, defineApp } from 'wavetank/app';
-import type { SeedResult } from '../seed-result.ts';
+import type { LibrarySeedResult } from '../seed-result.ts';
 import { bankCase, bankCounts } from './bank-case.ts';
 import { limiterCase, limiterCounts } from './limiter-case.ts';
 
@@ -28,7 +28,7 @@ const { application, countsOf, runTime } = await subjectOf(pathToFileURL(file));
 for (const seed of seeds) {
   const { hash, checks, history } = await simulate({ case: application, seed, runTime });
   const succeeded = history.filter(({ outcome }) => outcome === 'ok');
-  const result: SeedResult = {
+  const result: LibrarySeedResult = {
     seed,
     hash,
     counts: { ...countsOf(succeeded), 'failed requests': history.length - succeeded.length },
