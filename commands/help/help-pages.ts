@@ -150,7 +150,7 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     examples: ['list runs', 'list versions'],
     notes: [
       Object.entries(LIST_KINDS)
-        .map(([kind, content]) => `${kind.padEnd(10)}${content}`)
+        .map(([kind, content]) => `${kind.padEnd(10)}  ${content}`)
         .join('\n'),
     ],
   },

@@ -23,6 +23,7 @@ export async function examineFailures(
   saved: ReportedSoak,
   request: Examination,
 ): Promise<SoakReport> {
+  if (simulatedFailures(saved.ended, saved.report).length === 0) return saved.report;
   const startedMs = performance.now();
   const { ended, report } = await traceFailures(saved, request);
   if (!request.shrinks) return report;

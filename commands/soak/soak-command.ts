@@ -27,18 +27,66 @@ import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
 
-/** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
+/**
+ * `wavetank soak`: takes the scenarios of the configuration, or one case, to one verdict, and returns
+ * its exit code. The run of each seed is `run` of `runner/run/run.ts`, in a worker process.
+ */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
-  const resolved = await resolveSoak(caseName, flags, sayFor(flags));
-  const { folder, seeds, timeoutMs, forMs, queue } = resolved;
-  const pins = plansOf(folder.record.plan).map(({ swarm }) => swarm.pins);
-  const targets = pins.map((own) => targetOf(own));
-  const now = (): number => performance.now();
-  const hasBase = pins.some(({ base }) => base !== undefined);
-  const stream = withPasteable(process.stderr);
-  const progress = flags.quiet === true ? SILENT_SOAK : soakProgressOn(stream, now, forMs, hasBase);
-  introduce(resolved, progress);
-  const { runner, jobs } = await runnerOf(resolved, progress);
+  // Each scenario is expanded into its combinations, which get their seeds. That plan is saved.
+  const planned = await resolveSoak(caseName, flags, sayFor(flags));
+  const progress = progressOf(planned, flags);
+  introduce(planned, progress);
+
+  // Each seed generates the settings and faults that were left open, runs, and logs its result.
+  const { runner, jobs } = await runnerOf(planned, progress);
+  const { interrupt, stop, kill } = watchInterrupts(progress);
+  const end = await soak({
+    ...planned,
+    runner,
+    jobs,
+    isQueued: planned.queue !== undefined,
+    keepPassing: flags.keepPassing === true,
+    untilFailure: flags.untilFailure === true,
+    progress,
+    watch: (soFar) => keepPageUpdated(planned, soFar, warn),
+    now,
+    stop,
+    kill,
+  });
+  await undoLeftoverFaults(planned, progress);
+
+  // The log is compared with the plan and with the required situations. That verdict is saved first,
+  // because the next step can fail or be interrupted.
+  const ended = { ...planned, end };
+  const judged = saveSoakReport(ended);
+
+  // The failures of the simulation are replayed for their evidence, and shrunk.
+  const report = await examineFailures(
+    { ended, report: judged },
+    {
+      jobs: planned.jobs ?? availableParallelism(),
+      shrinks: flags.shrink !== false && end.ending !== 'failed',
+      isQuiet: flags.quiet,
+      say: (text) => progress.say(text),
+      stop,
+    },
+  );
+  interrupt.dispose();
+  return printSoakReport(report, flags, planned.folder.record.shard);
+}
+
+function now(): number {
+  return performance.now();
+}
+
+function progressOf({ folder, forMs }: ResolvedSoak, { quiet }: SoakFlags): SoakProgress {
+  if (quiet) return SILENT_SOAK;
+  const hasBase = plansOf(folder.record.plan).some(({ swarm }) => swarm.pins.base !== undefined);
+  return soakProgressOn(withPasteable(process.stderr), now, forMs, hasBase);
+}
+
+/** The first interrupt aborts `stop`, and the second `kill`. */
+function watchInterrupts(progress: SoakProgress) {
   const [stop, kill] = [new AbortController(), new AbortController()];
   const notify = (): void => {
     progress.say('healing and checking the running seeds (press Ctrl-C again to stop at once)');
@@ -46,42 +94,14 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   };
   // Workers can be killed at once, because their findings are already on disk.
   const interrupt = new Interrupt(notify, false, () => kill.abort());
-  const keepPassing = flags.keepPassing === true;
-  const end = await soak({
-    folder,
-    seeds,
-    jobs,
-    timeoutMs,
-    forMs,
-    keepPassing,
-    progress,
-    now,
-    runner,
-    watch: (soFar) => keepPageUpdated(resolved, soFar, warn),
-    stop: stop.signal,
-    kill: kill.signal,
-    untilFailure: flags.untilFailure === true,
-    isQueued: queue !== undefined,
-  });
-  if (targets.some(({ isDisposable }) => !isDisposable)) {
-    const { undoLeftovers } = await loadExtension('serverSoaks');
-    await undoLeftovers((text) => progress.say(text));
-  }
-  // Save the results before shrinking, which can fail or be interrupted.
-  const ended = { ...resolved, end };
-  let report = saveSoakReport(ended);
-  if (report.failures.length > 0 && targets.some(({ isSimulated }) => isSimulated)) {
-    const examination = {
-      jobs: resolved.jobs ?? availableParallelism(),
-      stop: stop.signal,
-      say: (text: string) => progress.say(text),
-      isQuiet: flags.quiet,
-      shrinks: flags.shrink !== false && end.ending !== 'failed',
-    };
-    report = await examineFailures({ ended, report }, examination);
-  }
-  interrupt.dispose();
-  return printSoakReport(report, flags, folder.record.shard);
+  return { interrupt, stop: stop.signal, kill: kill.signal };
+}
+
+/** A worker that was killed may have left its faults active on existing servers. */
+async function undoLeftoverFaults({ folder }: ResolvedSoak, progress: SoakProgress): Promise<void> {
+  if (plansOf(folder.record.plan).every(({ swarm }) => targetOf(swarm.pins).isDisposable)) return;
+  const { undoLeftovers } = await loadExtension('serverSoaks');
+  await undoLeftovers((text) => progress.say(text));
 }
 
 /** The seed runner, and how many seeds it is given at a time. */

@@ -1,14 +1,10 @@
-import { loadExtension } from '../../extensions.ts';
+/** What `run.ts` needs from the simulation or from real servers. */
+
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
-import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { targetOf } from '../settings/target.ts';
-import { writePlan } from '../settings/write-yaml.ts';
-import { assemble } from '../simulation/assemble.ts';
-import { FILES, type RunFolder } from '../store/run-folder.ts';
-import { drain } from './drain.ts';
-import { type ExplainFailure, explainByReplay } from './explain-failure.ts';
+import type { RunFolder } from '../store/run-folder.ts';
+import type { ExplainFailure } from './explain-failure.ts';
 import type { Loaded } from './load-definitions.ts';
 import type { TimeLimit } from './time-limit.ts';
 
@@ -19,8 +15,12 @@ export interface OpenRun {
   readonly input: PhasesInput;
   /** With the choices that depend on real servers. */
   readonly options: RunOptions;
-  /** Runs the phases. However they end, the cluster is stopped. */
-  execute(saveLate: SaveLate): Promise<PhasesResult>;
+  /** Writes what the run's folder needs besides the plan. */
+  saveSetup?(): void;
+  /** Stops the cluster if the phases have thrown. Otherwise they stop it themselves. */
+  abandon(): Promise<void> | void;
+  /** Keeps real servers for the next seed, or their data for the user. */
+  release?(result: PhasesResult, saveLate: SaveLate): Promise<PhasesResult>;
   readonly explain: ExplainFailure;
   /** Present if the run has a base. */
   readonly compare?: CompareWithBase;
@@ -65,36 +65,4 @@ export interface KeptCluster {
   readonly open: OpenCluster;
   /** Resolves to whether the cluster has failed since its last seed. */
   close(): Promise<boolean>;
-}
-
-/** Builds or starts the cluster of a run. If that fails, the run's folder is removed. */
-export const openRun: OpenCluster = async (loaded, folder, observer, placement) => {
-  const { options, kind } = loaded;
-  try {
-    if (targetOf(options).isSimulated) {
-      const input = assemble(options, observer, drain, kind);
-      return { input, options, execute: () => execute(input, folder), explain: explainByReplay };
-    }
-    const open = placement.keeper?.open ?? (await loadExtension('serverRuns')).openOnServers;
-    return await open(loaded, folder, observer, placement);
-  } catch (error) {
-    folder.discard();
-    throw error;
-  }
-};
-
-/** @param saveSetup writes what the run's folder needs besides the plan */
-export async function execute(
-  input: PhasesInput,
-  folder: RunFolder,
-  saveSetup?: () => void,
-): Promise<PhasesResult> {
-  try {
-    folder.write(FILES.plan, writePlan(input.plan));
-    saveSetup?.();
-    return await runPhasesOnNode(input);
-  } catch (error) {
-    await input.cluster.stop();
-    throw error;
-  }
 }

@@ -2,7 +2,7 @@ import type { EarlyEndReason, RunSummary } from '../../reports/model/run-summary
 import type { RunState } from '../phases/input-and-result.ts';
 import type { RunActivity } from '../run/progress.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
-import type { NodeRunRequest } from '../run/run.ts';
+import type { NodeRunRequest } from '../run/run-writer.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
 import type { RunOptions } from '../settings/options.ts';
 

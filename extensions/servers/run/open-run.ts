@@ -17,9 +17,9 @@ import type {
   CompareWithBase,
   KeptCluster,
   OpenCluster,
+  OpenRun,
   SaveLate,
 } from '../../../runner/run/open-run.ts';
-import { execute } from '../../../runner/run/open-run.ts';
 import { removeOwn } from '../../../runner/store/claim/own-files.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
@@ -54,13 +54,12 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
     });
     const isSampled = builds && capabilitiesOf(options.case).searchesMemory;
     const input = isSampled ? sampled(assembled, samples) : assembled;
-    const executeRun = (saveLate: SaveLate): Promise<PhasesResult> => {
-      if (input.fileText === undefined) return executeOnServers(input, folder);
-      if (keeper !== undefined) return keepingCluster(input, folder, keeper, saveLate);
-      // The failing seeds of one night would fill the disk.
-      return isUnattended ? executeOnServers(input, folder) : keepingData(input, folder);
+    const saveSetup = (): void => {
+      folder.writeRecord({ ...folder.readRecord(), options: input.options });
+      if (input.fileText) folder.write(FILES.servers, input.fileText);
     };
-    const opened = { input, options: input.options, execute: executeRun };
+    const disposal = disposalOf(input, folder, keeper, isUnattended);
+    const opened = { input, options: input.options, saveSetup, ...disposal };
     if (builds === undefined) return { ...opened, explain: explainByScripts };
     const jobs = 1 + (input.furtherServers?.length ?? 0);
     const label = comparerOf({ ...input, builds, jobs, coverage }, samples);
@@ -75,27 +74,48 @@ function sampled(input: RealInput, samples: SearchSamples): RealInput {
   return { ...input, context: { ...input.context, onSearched: samples.add.bind(samples) } };
 }
 
-function executeOnServers(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
-  return execute(input, folder, () => {
-    folder.writeRecord({ ...folder.readRecord(), options: input.options });
-    if (input.fileText) folder.write(FILES.servers, input.fileText);
-  });
+/** Decides, before the phases begin, what becomes of the servers after them. */
+function disposalOf(
+  input: RealInput,
+  folder: RunFolder,
+  keeper: ClusterKeeper | undefined,
+  isUnattended: boolean,
+): Pick<OpenRun, 'abandon' | 'release'> {
+  const { cluster, fileText } = input;
+  const stop = async (): Promise<void> => cluster.stop();
+  if (fileText === undefined) return { abandon: stop };
+  if (keeper !== undefined) {
+    const { seeds: earlierSeeds } = keeper;
+    keeper.take();
+    cluster.isKept = true;
+    return {
+      abandon: () => stop().finally(() => keeper.close()),
+      release: (own, saveLate) => {
+        const result = earlierSeeds.length > 0 ? withServers(own, { earlierSeeds }) : own;
+        return keepingCluster(input, result, keeper, saveLate);
+      },
+    };
+  }
+  // The failing seeds of one night would fill the disk.
+  if (isUnattended) return { abandon: stop };
+  // The verdict is known only after the servers have stopped, so their data waits for it.
+  cluster.holdsData = true;
+  return {
+    abandon: () => stop().finally(() => cluster.dispose()),
+    release: (result) => keepingData(input, result, folder).finally(() => cluster.dispose()),
+  };
 }
 
-/** The verdict is known only after the servers have stopped, so their data waits for it. */
-async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
-  const { cluster } = input;
-  cluster.holdsData = true;
-  try {
-    const result = await executeOnServers(input, folder);
-    if (compose(result.checks).verdict !== 'invalid') return result;
-    const data = cluster.servers.areSeparate
-      ? `not kept for several jobs: add ${formatFlags({ jobs: 1 })} to keep it`
-      : await cluster.dispose(folder.file(FILES.serverData));
-    return data ? withServers(result, { data }) : result;
-  } finally {
-    await cluster.dispose();
-  }
+async function keepingData(
+  { cluster }: RealInput,
+  result: PhasesResult,
+  folder: RunFolder,
+): Promise<PhasesResult> {
+  if (compose(result.checks).verdict !== 'invalid') return result;
+  const data = cluster.servers.areSeparate
+    ? `not kept for several jobs: add ${formatFlags({ jobs: 1 })} to keep it`
+    : await cluster.dispose(folder.file(FILES.serverData));
+  return data ? withServers(result, { data }) : result;
 }
 
 /** The data was kept for a run that was invalid until its findings got their labels. */
@@ -108,20 +128,11 @@ function withoutUnneededData(result: PhasesResult, folder: RunFolder): PhasesRes
 }
 
 async function keepingCluster(
-  input: RealInput,
-  folder: RunFolder,
+  { cluster, observer, options }: RealInput,
+  result: PhasesResult,
   keeper: ClusterKeeper,
   saveLate: SaveLate,
 ): Promise<PhasesResult> {
-  const { cluster, observer, options } = input;
-  const { seeds: earlierSeeds } = keeper;
-  keeper.take();
-  cluster.isKept = true;
-  const own = await executeOnServers(input, folder).catch(async (error: unknown) => {
-    await keeper.close();
-    throw error;
-  });
-  const result = earlierSeeds.length > 0 ? withServers(own, { earlierSeeds }) : own;
   const rechecked = (log: (line: LogLine) => void): PhasesResult => {
     cluster.drainLogs((node, line, atUs = cluster.nowUs()) => log({ node, line, atUs }));
     return { ...result, ...result.recheck?.() };
