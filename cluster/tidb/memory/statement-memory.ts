@@ -1,15 +1,10 @@
 import type { SqlError } from '../../shared/errors.ts';
 import type { Process, Wait } from '../../sim/index.ts';
-import type {
-  ActionDetails,
-  ActionName,
-  LimitKind,
-  MemoryAction,
-  SpillingOperator,
-} from './actions/action.ts';
+import type { ActionDetails, ActionName, LimitKind, MemoryAction } from './actions/action.ts';
 import type { MemoryAudit } from './audit/audit-points.ts';
 import type { ExecDetails } from './exec-details.ts';
 import type { RecoverContext } from './panic.ts';
+import type { StatementEvidence } from './statement-evidence.ts';
 import type { StatementFiles } from './tmp-storage.ts';
 import type { Tracker } from './tracker.ts';
 
@@ -65,25 +60,11 @@ export interface StatementMemory extends RecoverContext {
   /** Sets the statement's transaction; `progress` reports the rows affected so far. */
   setTransaction(txnStartTs: number, progress: StatementProgress): void;
   setPlan(root: NamedOperator): void;
-  /** Called when a request is sent to a store. */
-  onRequestSent(): void;
-  /** Called when that request has completed or been cancelled. */
-  onRequestDone(): void;
-  /** Called when a reader opens (1) or finishes (-1); `tokens` is the number that it leaked. */
-  onReaderChange(change: 1 | -1, tokens?: number): void;
-  /** Records rows that were spilled when no action had requested it. */
-  onUnaskedSpill(rows: number): void;
+  readonly evidence: StatementEvidence;
   /** Other operators are `bytes` above the quota, and a pending spill has absorbed the trigger. */
   onShielded(bytes: number): void;
   /** Consecutive spills of row containers that could not bring the statement below its quota. */
   futileSpills: number;
-
-  /** Called when a response of `bytes` arrives. */
-  onResponse(bytes: number): void;
-  /** A scan was closed early, before its reader had received the error of a cancelled worker. */
-  onCancellationUnread(): void;
-  /** An operator begins a spill for which an action has only raised its flag. */
-  onDeferredSpill(operator: SpillingOperator): void;
   /** Reports to the observer that an action ran, and counts spills for `QUERY_FORCE_DISK`. */
   onAction(action: ActionName, tracker: Tracker, details?: ActionDetails): void;
 }
