@@ -1,66 +1,27 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { chownSync, closeSync, mkdirSync, openSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { execa, execaSync } from 'execa';
-import { UsageError } from '../../../base/usage-error.ts';
 import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
-import type { TargetKind } from '../../../nemesis/faults/targets.ts';
-import { localOptions } from '../../../runner/mysql-client/open-session.ts';
-import { createFile, removeOwn } from '../../../runner/store/claim/own-files.ts';
+import { removeOwn } from '../../../runner/store/claim/own-files.ts';
 import { ClientLink } from '../connect/client-link.ts';
-import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../connect/components.ts';
-import { httpCheck, PATIENT_MS, portCheck, sqlCheck } from '../connect/health-checks.ts';
-import { type HealthCheck, HealthProbe } from '../connect/health-probe.ts';
+import { HTTP_PROBE_MS } from '../connect/components.ts';
+import { HealthProbe } from '../connect/health-probe.ts';
 import { describeCrash } from '../logs/crashes.ts';
 import { ServerLog } from '../logs/server-log.ts';
-import { fillIn, type ServerKind } from './cluster-file.ts';
-import type { CoverageFolder } from './coverage-folder.ts';
 import { FATAL_EXIT, namesOutage } from './failed-start.ts';
-import type { Guard } from './guard.ts';
 import { LastLines } from './last-lines.ts';
-import { bootstrapFlags, type Login } from './login.ts';
-import { WORK_FOLDER_VARIABLE } from './orphans.ts';
-import { LOOPBACK } from './reserve-ports.ts';
+import { type HealthEndpoint, healthCheckOf, httpEndpointOf } from './server-health.ts';
+import { ServerProgram } from './server-program.ts';
+import type { ServerSetup } from './server-setup.ts';
 import { Shutdown } from './shutdown.ts';
 import { signalGroup } from './signal-group.ts';
 import { StartProgress } from './start-progress.ts';
-import { overrideConfig } from './tidb-config.ts';
 
 const NOTICE_MS = 10_000;
-const PREPARE_LIMIT_MS = 600_000;
-
 /** TiDB waits 15 s for open transactions before it exits. */
 const SAVE_COVERAGE_MS = 20_000;
-
 const POLL_MS = 50;
 const GROUP_POLL_MS = 250;
-const LINES_QUOTED = 5;
-/** Server programs are often only on root's PATH. */
-const { PATH = '' } = process.env;
-const PATHS = [PATH, '/usr/sbin', '/usr/local/sbin'].join(delimiter);
-
-/** A server without a quorum still responds to statements that read no table. */
-export const NEEDS_TABLE = 'SELECT 1 FROM mysql.db LIMIT 1';
-
-export interface ServerSetup {
-  readonly name: string;
-  readonly kind: ServerKind;
-  readonly component: TargetKind;
-  readonly folder: string;
-  /** Values of the `{placeholders}` in commands and files. */
-  readonly values: ReadonlyMap<string, string>;
-  readonly port: number;
-  /** Undefined if the server does not speak SQL, and only its port is probed. */
-  readonly login: Login | undefined;
-  readonly guard: Guard;
-  /** Only of a TiDB whose coverage is wanted. */
-  readonly coverage?: CoverageFolder | undefined;
-  readonly startTimeoutMs: number;
-  /** Whether a server that it needs has been down since that time of `performance.now()`. */
-  hadOutageSince(ms: number): boolean;
-}
 
 /** A server that Wavetank started: it can be killed, stopped, paused and restarted. */
 export class ServerProcess {
@@ -88,10 +49,9 @@ export class ServerProcess {
   failedStarts = 0;
   /** The last of the two statements that it executed, or may have. */
   membership: 'cut-off' | 'rejoin' = 'rejoin';
-  private readonly account: ReturnType<typeof accountOf>;
+  private readonly program: ServerProgram;
   /** Lines that were read before they were asked for. */
   private readonly undrained: string[] = [];
-  private configFlag: readonly string[] = [];
   private child: ChildProcess | undefined = undefined;
   private shutdown: Shutdown | undefined = undefined;
   private shouldRun = false;
@@ -101,16 +61,15 @@ export class ServerProcess {
   environment: Readonly<Record<string, string>> = {};
   /** No health probe is sent to its HTTP port meanwhile: see `clock-offset.ts`. */
   isMeasured = false;
-  private readonly fill = (text: string): string => fillIn(text, this.setup.values);
 
   constructor(readonly setup: ServerSetup) {
-    const { name, kind, folder, port } = setup;
+    const { name, port } = setup;
     this.name = name;
     this.link = new ClientLink(port);
     this.probe = this.createProbe();
-    this.account = accountOf(kind['run-as']);
-    this.log = new ServerLog(name).follow(join(folder, 'output.log'));
-    if (kind.log !== undefined) this.log.follow(resolve(folder, this.fill(kind.log)));
+    this.program = new ServerProgram(setup);
+    this.log = new ServerLog(name);
+    for (const file of this.program.logFiles) this.log.follow(file);
     this.log.on('line', (line) => {
       this.last.add(line);
       this.undrained.push(line);
@@ -140,12 +99,8 @@ export class ServerProcess {
     return this.shouldRun && this.child !== undefined && this.probe.isHealthySince(this.launchedMs);
   }
 
-  /** Its HTTP endpoint, if it is part of a TiDB cluster and its file names that port. */
-  get http(): { readonly port: number; readonly path: string } | undefined {
-    const { component, values } = this.setup;
-    const endpoint = HTTP_ENDPOINTS[component];
-    const port = endpoint && values.get(endpoint.port);
-    return endpoint && port ? { port: Number(port), path: endpoint.path } : undefined;
+  get http(): HealthEndpoint | undefined {
+    return httpEndpointOf(this.setup);
   }
 
   get pid(): number | undefined {
@@ -157,45 +112,16 @@ export class ServerProcess {
     return kind.ports.some((port) => address.endsWith(`:${values.get(port)}`));
   }
 
-  async prepare(): Promise<void> {
-    const { folder, kind, guard } = this.setup;
-    mkdirSync(folder, { mode: 0o700 });
+  prepare(): Promise<void> {
     this.isSecured = false;
-    for (const [name, text] of Object.entries(kind.files)) {
-      createFile(join(folder, name), this.fill(text));
-    }
-    if (this.account !== undefined) chownSync(folder, this.account.uid, this.account.gid);
-    if (kind.prepare === undefined) return;
-    const [command = '', ...rest] = kind.prepare.map(this.fill);
-    const preparing = execa(command, rest, {
-      ...this.options(),
-      all: true,
-      reject: false,
-      timeout: PREPARE_LIMIT_MS,
-    });
-    const result = await guard.watch(preparing);
-    if (!result.failed) return;
-    const output = (result.all ?? '').split('\n').slice(-LINES_QUOTED).join('\n');
-    throw new UsageError(`--target: ${this.name}: ${result.shortMessage}\n${output}`);
+    return this.program.prepare(this.environment);
   }
 
   /** @param alone whether no other server of the file is up */
   launch(alone: boolean): void {
     if (this.child !== undefined || this.probe.isStopped) return;
-    const { folder, kind, guard } = this.setup;
-    const words = [...kind.command, ...(alone ? kind['when-alone'] : [])];
-    const [command = '', ...rest] = words.map(this.fill);
-    // The socket would admit only the user that it runs as.
-    const isRoot = this.setup.login?.user === 'root' && this.account === undefined;
-    const secure = isRoot ? bootstrapFlags([command, ...rest]) : [];
-    const log = openSync(join(folder, 'output.log'), 'a');
-    // It writes to the file directly: a pipe would break if this process died.
-    const child = spawn(command, [...rest, ...secure, ...this.configFlag], {
-      ...this.options(),
-      stdio: ['ignore', log, log],
-    });
-    closeSync(log);
-    if (this.setup.coverage) this.setup.coverage.launches++;
+    const { guard } = this.setup;
+    const child = this.program.start(alone, this.environment);
     this.shouldRun = true;
     this.launchedMs = performance.now();
     this.last = new LastLines();
@@ -216,7 +142,7 @@ export class ServerProcess {
       this.endShutdown();
       this.child = undefined;
     };
-    const missing = `program ${command} not found: install it, or give its path`;
+    const missing = `program ${child.spawnfile} not found: install it, or give its path`;
     child.on('error', ({ code, message }: NodeJS.ErrnoException) =>
       onExit(code === 'ENOENT' ? missing : message),
     );
@@ -225,16 +151,15 @@ export class ServerProcess {
 
   /** Starts a TiDB again in an empty folder, with some keys of its configuration changed. */
   async reinstall(config: Readonly<Record<string, number>>): Promise<string | undefined> {
-    const { folder, kind } = this.setup;
     const outages = this.probe.downtimes.length;
     await this.saveCoverage(SAVE_COVERAGE_MS);
     this.kill();
     await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';
-    removeOwn(folder);
+    removeOwn(this.setup.folder);
     this.log.reopen();
     await this.prepare();
-    this.configFlag = [overrideConfig(folder, kind.command.map(this.fill), config)];
+    this.program.configure(config);
     this.launch(false);
     const failure = await this.untilHealthy();
     // A planned restart is no outage.
@@ -368,7 +293,7 @@ export class ServerProcess {
   }
 
   private createProbe(): HealthProbe {
-    const check = this.healthCheck();
+    const check = healthCheckOf(this.setup, this.link);
     const isHttp = !this.speaksSql && this.http !== undefined;
     const run = async (): Promise<void> => {
       // A process accepts connections for a moment after SIGKILL.
@@ -379,44 +304,4 @@ export class ServerProcess {
     };
     return new HealthProbe(this.name, { ...check, run }, isHttp ? HTTP_PROBE_MS : undefined);
   }
-
-  private healthCheck(): HealthCheck {
-    const {
-      http,
-      setup: { component, port, login },
-    } = this;
-    if (login === undefined) {
-      const endpoint = { host: LOOPBACK, port: http?.port ?? port };
-      return http ? httpCheck(endpoint, http.path) : portCheck(endpoint);
-    }
-    const options = (timeoutMs?: number) => () => ({
-      ...localOptions(port, login.user, timeoutMs),
-      password: login.password,
-      stream: () => this.link.open(),
-    });
-    // TiDB holds no data, so a table would only show whether its stores are slow.
-    return component === 'tidb'
-      ? sqlCheck(options(PATIENT_MS), 'SELECT 1')
-      : sqlCheck(options(), NEEDS_TABLE);
-  }
-
-  private options() {
-    const { kind, folder, coverage } = this.setup;
-    const env: NodeJS.ProcessEnv = { ...process.env, PATH: PATHS, ...this.environment };
-    for (const [name, text] of Object.entries(kind.environment)) env[name] = this.fill(text);
-    if (coverage) Object.assign(env, { GOCOVERDIR: coverage.path });
-    env[WORK_FOLDER_VARIABLE] = dirname(folder);
-    return { env, cwd: folder, detached: true, ...this.account };
-  }
-}
-
-/** The user to run a server as; undefined for our own, since only root can switch. */
-function accountOf(name: string | undefined) {
-  if (name === undefined || process.getuid?.() !== 0) return undefined;
-  const [uid, gid] = ['-u', '-g'].map((flag) => {
-    const { stdout, exitCode } = execaSync('id', [flag, name], { reject: false });
-    if (exitCode === 0) return Number(stdout);
-    throw new UsageError(`--target: user "${name}" does not exist`);
-  }) as [number, number];
-  return { uid, gid };
 }

@@ -9,7 +9,8 @@ import { PdApi } from '../../connect/pd-api.ts';
 import { inSession, succeeds } from '../../connect/server-queries.ts';
 import type { Login } from '../../process/login.ts';
 import { LOOPBACK } from '../../process/reserve-ports.ts';
-import { NEEDS_TABLE, type ServerProcess } from '../../process/server-process.ts';
+import { NEEDS_TABLE } from '../../process/server-health.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 
 /** Longer than the default interval of a store's heartbeats. */
 const SILENCE_MS = 11_000;
