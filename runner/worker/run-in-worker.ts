@@ -58,8 +58,7 @@ function settle(end: Extract<TaskEnd, { readonly kind: 'answered' }>): RunEnd {
 
 /** Whether a run that was asked to finish passed every check for the time that it covered. */
 export function passedUntilInterrupt({ endedEarly, checks, operations }: RunSummary): boolean {
-  // A worker of another version may report fewer fields.
-  if (endedEarly?.reason !== 'interrupt' || operations?.ok === 0) return false;
+  if (endedEarly?.reason !== 'interrupt' || operations.ok === 0) return false;
   if (checks.some(({ isCutShort }) => isCutShort)) return false;
   return checks.every(({ name, verdict }) => verdict === 'valid' || name === 'run.complete');
 }

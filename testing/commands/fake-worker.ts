@@ -170,6 +170,7 @@ function summary(seed, runDir, verdict, exitCode, name, cause) {
   return {
     schema: 'wavetank.run/1', verdict, exitCode, cause, seed, runDir, hash: 'abc' + seed,
     simulatedSeconds: 100, wallSeconds: 2, peakMemoryBytes: 1000,
+    case: 'ledger', operations: { ok: 1, fail: 0, info: 0 }, faults: [],
     check: verdict === 'valid' ? '' : name, checks: [{ name, verdict, cause }], counters: {},
     ...(verdict !== 'valid' && { violations: [{ ...violation, ...harm }] }),
     ...(cause.startsWith('interrupted') && { interrupted: true }),

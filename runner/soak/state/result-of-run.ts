@@ -65,8 +65,7 @@ export function resultOfRun(
     wallSeconds: summary?.wallSeconds ?? 0,
     peakMemoryBytes: summary?.peakMemoryBytes ?? 0,
     nemeses: options.nemeses,
-    // A worker of another version may report fewer fields.
-    ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
+    ...(summary && { reach: reachOf(summary) }),
     ...(summary === undefined
       ? {}
       : { ...coverageOfRun(summary), ...reachedByRun(summary.cluster), ...combinedInRun(summary) }),
