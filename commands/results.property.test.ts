@@ -9,6 +9,7 @@ import type { RunReport } from '../reports/model/run-report.ts';
 import { resultLines } from '../reports/text/result-text.ts';
 import { renderText } from '../reports/text/text.ts';
 import { targetName } from '../reports/wording/target-name.ts';
+import { SoakSummary } from '../runner/soak/summary/soak-summary.ts';
 import { summaryToFormat2 } from '../runner/store/upgrade/summary.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { sampleResult, sampleSoakReport } from '../testing/samples/sample-soak.ts';
@@ -123,7 +124,10 @@ test('a soak names its target, adds up and fits 80 columns', () => {
     const { summary } = githubNoteOfSoak(report);
     const total = sum(results.map(({ coverage }) => coverage?.breaches.total ?? 0));
     const text = renderSoakText(report, TERMINAL);
-    const others = [[...renderSoakJunit(report, results)].join(''), summary];
+    const others = [
+      [...renderSoakJunit(report, results, new SoakSummary(results))].join(''),
+      summary,
+    ];
     expectReadable(text, others, isSeeded ? [name, DEFECT] : [name]);
     expectSum(renderSoakText(report, VERBOSE), total);
     expect(sum(numbersIn(/^[\d,]+ valid, .*/m.exec(text)?.[0]))).toBe(results.length);

@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
+import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
+import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/commands/xml.ts';
 import {
   SAMPLE_RESULTS,
@@ -38,6 +41,26 @@ describe('JUnit XML of a soak', () => {
     expect(xml(49)).toContain('errors="1" skipped="0"');
   });
 
+  it('states the numbers of its test cases, although it reads the results once', () => {
+    const seed = fc.record({
+      outcome: fc.constantFrom(...OUTCOMES),
+      hasExpected: fc.boolean(),
+    });
+    const property = fc.property(fc.array(seed), fc.nat(100), (seeds, maxUnknown) => {
+      const results = seeds.map(({ outcome, hasExpected }, at) =>
+        sampleResult(`${at}`, { outcome, ...(hasExpected && { expected: ['quota.ends'] }) }),
+      );
+      const xml = junitOf(sampleSoakReport(results, { maxUnknown }), results);
+      const [tests, failures, errors, skipped] = ['testcase', 'failure', 'error', 'skipped'].map(
+        (element) => xml.split(`<${element} `).length - 1,
+      );
+      expect(xml).toContain(
+        `tests="${tests}" failures="${failures}" errors="${errors}" skipped="${skipped}"`,
+      );
+    });
+    fc.assert(property, { seed: 11, numRuns: 50 });
+  });
+
   it('is well-formed and preserves the text, for any cause', () => {
     fc.assert(
       fc.property(ANY_TEXT, (cause) => {
@@ -52,6 +75,6 @@ describe('JUnit XML of a soak', () => {
   });
 });
 
-function junitOf(...soak: Parameters<typeof renderSoakJunit>): string {
-  return [...renderSoakJunit(...soak)].join('');
+function junitOf(report: SoakReport, results: readonly SeedResult[]): string {
+  return [...renderSoakJunit(report, results.values(), new SoakSummary(results))].join('');
 }

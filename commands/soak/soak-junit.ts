@@ -1,4 +1,4 @@
-import { describeHarms, renderSuite, type TestCase } from '../../reports/ci/junit.ts';
+import { countCases, describeHarms, renderSuite, type TestCase } from '../../reports/ci/junit.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { withDefects } from '../../reports/wording/target-name.ts';
@@ -8,28 +8,40 @@ import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { entryOfSeed, labelOfEntry } from '../../runner/soak/scenarios/planned.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
+import type { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 
-/** The lines of a soak as JUnit XML, with one test case per seed and per scenario. */
+/**
+ * The lines of a soak as JUnit XML, with one test case per seed and per scenario.
+ *
+ * @param summary the totals of `results`, which are then read only once
+ */
 export function renderSoakJunit(
   report: SoakReport,
   results: Iterable<SeedResult>,
+  { seeds, verdicts, expected }: SoakSummary,
   plan?: SoakPlan,
 ): Iterable<string> {
   const tolerated = new Set(report.tolerance?.exceeded === false ? report.tolerance.seeds : []);
-  const cases = {
-    *[Symbol.iterator]() {
-      yield* planCases(report);
-      for (const result of results) {
-        const entry = plan && entryOfSeed(plan, result.seed);
-        const own = testCaseOf(report, result, tolerated.has(result.seed));
-        yield entry ? { ...own, name: `${labelOfEntry(entry)}: ${own.name}` } : own;
-      }
-    },
+  const ofPlan = planCases(report);
+  function* cases(): Generator<TestCase> {
+    yield* ofPlan;
+    for (const result of results) {
+      const entry = plan && entryOfSeed(plan, result.seed);
+      const own = testCaseOf(report, result, tolerated.has(result.seed));
+      yield entry ? { ...own, name: `${labelOfEntry(entry)}: ${own.name}` } : own;
+    }
+  }
+  const { tests, failures, errors } = countCases(ofPlan);
+  const counts = {
+    tests: tests + seeds,
+    failures: failures + verdicts.invalid,
+    errors: errors + verdicts.unknown - tolerated.size,
+    skipped: expected.validSeeds + tolerated.size,
   };
   return renderSuite(
     `wavetank.soak.${report.case}`,
-    cases,
-    { time: report.wallSeconds, timestamp: report.startedAt },
+    cases(),
+    { ...counts, time: report.wallSeconds, timestamp: report.startedAt },
     [
       ['target', report.target],
       ...(report.seededDefects ?? []).map((name) => ['seeded-defect', name] as const),

@@ -9,6 +9,7 @@ import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { acceptableOf } from '../../runner/store/acceptable.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
@@ -132,7 +133,9 @@ test('every output begins with the worst harm and its seed, and offers no damage
     const text = renderSoakText(report, { colour: false });
     expect(text.split('\n', 2).join(' ').replace(/ +/g, ' ')).toContain(lead);
     expect(githubNoteOfSoak(report).summary.split('\n', 1)[0]).toContain(lead);
-    expect([...renderSoakJunit(report, results)].join('')).toContain(lead);
+    expect([...renderSoakJunit(report, results, new SoakSummary(results))].join('')).toContain(
+      lead,
+    );
     const offered = report.failures.flatMap(({ acceptable = [] }) => acceptable);
     expect(offered.filter((entry) => harmsData(sampleViolation(entry).harm))).toEqual([]);
   });

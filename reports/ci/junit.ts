@@ -28,28 +28,29 @@ export function renderJunit(run: RunReport): string {
   const cases: readonly ReportedCheck[] = isExplained
     ? checks
     : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
+  const tests: TestCase[] = cases.map((check) => ({
+    name: check.name,
+    verdict: check.verdict,
+    type: check.verdict,
+    message: check.cause,
+    ...(isNotExercised(check) && { skipped: `not exercised: ${whyNotExercised(check)}` }),
+    ...(check.verdict === 'valid' && check.expected && { skipped: describeExpected(check) }),
+    details: [
+      describeHarms(summary.violations?.filter((one) => one.check === check.name)),
+      describeExpected(check),
+      check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
+      rules[check.name] ? `rule: ${rules[check.name]}` : '',
+      ...findingLines(check.name === firstViolation?.check ? headline : undefined, check),
+      check.name === 'quota.no-panic' ? panicLine(run) : '',
+      `target: ${targetName(summary)}`,
+      seededDefects(summary),
+      `run it again: ${replayCommand}`,
+    ],
+  }));
   const lines = renderSuite(
     `wavetank.${summary.case}`,
-    cases.map((check) => ({
-      name: check.name,
-      verdict: check.verdict,
-      type: check.verdict,
-      message: check.cause,
-      ...(isNotExercised(check) && { skipped: `not exercised: ${whyNotExercised(check)}` }),
-      ...(check.verdict === 'valid' && check.expected && { skipped: describeExpected(check) }),
-      details: [
-        describeHarms(summary.violations?.filter((one) => one.check === check.name)),
-        describeExpected(check),
-        check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
-        rules[check.name] ? `rule: ${rules[check.name]}` : '',
-        ...findingLines(check.name === firstViolation?.check ? headline : undefined, check),
-        check.name === 'quota.no-panic' ? panicLine(run) : '',
-        `target: ${targetName(summary)}`,
-        seededDefects(summary),
-        `run it again: ${replayCommand}`,
-      ],
-    })),
-    { time: summary.wallSeconds },
+    tests,
+    { ...countCases(tests), time: summary.wallSeconds },
     [
       ...Object.entries({ target: targetName(summary), seed, hash, profile, scale, preset }),
       ...(summary.seededDefects ?? []).map(
@@ -92,21 +93,26 @@ export interface TestCase {
 
 type Attributes = Readonly<Record<string, string | number>>;
 
-/** The lines of a suite as JUnit XML, for CI systems. The cases are iterated twice. */
+/** The numbers of test cases, which a suite states before its first one. */
+export type SuiteCounts = Record<'tests' | 'failures' | 'errors' | 'skipped', number>;
+
+export function countCases(cases: readonly TestCase[]): SuiteCounts {
+  return {
+    tests: cases.length,
+    failures: cases.filter(({ verdict }) => verdict === 'invalid').length,
+    errors: cases.filter(({ verdict }) => verdict === 'unknown').length,
+    skipped: cases.filter(({ skipped }) => skipped !== undefined).length,
+  };
+}
+
+/** The lines of a suite as JUnit XML, for CI systems. */
 export function* renderSuite(
   name: string,
   cases: Iterable<TestCase>,
-  facts: Attributes,
+  facts: SuiteCounts & Attributes,
   properties: readonly (readonly [name: string, value: string])[] = [],
   result?: { readonly title: string; readonly rows: readonly ResultRow[] },
 ): Generator<string> {
-  const counts = { tests: 0, failures: 0, errors: 0, skipped: 0 };
-  for (const { verdict, skipped } of cases) {
-    counts.tests++;
-    if (verdict === 'invalid') counts.failures++;
-    if (verdict === 'unknown') counts.errors++;
-    if (skipped !== undefined) counts.skipped++;
-  }
   const lines = properties.map(
     ([each, value]) => `<property ${formatAttributes({ name: each, value })}/>`,
   );
@@ -115,7 +121,7 @@ export function* renderSuite(
     ...rowLines(result.rows, { colour: false, verbose: true }),
   ];
   yield '<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n';
-  yield `<testsuite ${formatAttributes({ name, ...counts, ...facts })}>\n`;
+  yield `<testsuite ${formatAttributes({ name, ...facts })}>\n`;
   if (lines.length > 0) yield `<properties>\n${lines.join('\n')}\n</properties>\n`;
   for (const each of cases) yield `${renderCase(name, each)}\n`;
   if (output) yield `<system-out>${escapeXml(output.join('\n'))}</system-out>\n`;

@@ -31,13 +31,16 @@ export function expectedOfRun(
 
 /** Counts the seeds with each expected violation. */
 export class ExpectedTotals {
+  /** The seeds that passed with one. */
+  validSeeds = 0;
   private readonly entries = new NameCounts();
   private cutShort = 0;
   /** Undefined until a seed has failed. */
   private hasOnlyKnownDefects: boolean | undefined;
 
-  add({ expected = [], isCutShort, outcome, hasOnlyKnownDefects }: SeedResult): void {
-    for (const entry of expected) this.entries.add(entry);
+  add({ expected, isCutShort, outcome, hasOnlyKnownDefects }: SeedResult): void {
+    for (const entry of expected ?? []) this.entries.add(entry);
+    if (expected && outcome === 'valid') this.validSeeds++;
     if (isCutShort) this.cutShort++;
     if (outcome !== 'valid' && this.hasOnlyKnownDefects !== false)
       this.hasOnlyKnownDefects = hasOnlyKnownDefects === true;
