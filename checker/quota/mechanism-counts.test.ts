@@ -83,6 +83,12 @@ describe('the verdict of a mechanism', () => {
     });
   });
 
+  it('is named if it is the only one', () => {
+    expect(summarizeMechanisms({ cancel: { acted: 3, duringFaults: 0 } })).toBe(
+      'the mechanism cancel held',
+    );
+  });
+
   it('is summed up without the mechanisms that a version lacks', () => {
     const run = { pressure: [SORT, PANIC], effectiveFaults: [], checks: [] };
     expect(summarizeMechanisms(countMechanisms({ ...EVIDENCE, version: 'v5.4.0' }, run))).toBe(

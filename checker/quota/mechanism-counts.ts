@@ -1,5 +1,5 @@
 /** How often each mechanism of memory control has acted, and whether it held. */
-import { count } from '../../base/counted.ts';
+import { count, counted } from '../../base/counted.ts';
 import { atLeast } from '../../base/releases.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import {
@@ -190,9 +190,13 @@ export function summarizeMechanisms(table: MechanismTable | undefined): string |
     const { length } = namesOf(verdict);
     return length === 0 ? [] : `${length} ${verdict}`;
   });
-  const held = `${namesOf('held').length} of ${all.length} mechanisms held`;
+  const held = namesOf('held');
+  const [only] = all.length === 1 ? held : [];
+  const subject = only
+    ? `the mechanism ${only}`
+    : `${held.length} of ${counted(all.length, 'mechanism')}`;
   const broken = violated.length === 0 ? [] : [`${violated.join(' and ')} did not`];
-  return [held, ...broken, ...others].join(', ');
+  return [`${subject} held`, ...broken, ...others].join(', ');
 }
 
 /** One line for each mechanism that has acted: `sort-spill held: 12, 3 during a fault`. */

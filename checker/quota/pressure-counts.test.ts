@@ -51,6 +51,12 @@ test('the first spill, breach and cancellation are those that the size of the ta
   ]);
 });
 
+test('a first spill at the size of the first breach does not repeat that size', () => {
+  expect(describeGrowth(countPressure(GROWING.slice(5), [], true))).toContain(
+    'first spill at the same size',
+  );
+});
+
 test('a verification that has acted only at its soft limit has not outgrown its quota', () => {
   expect(describeGrowth(countPressure(GROWING.slice(0, 3), [], true))).toEqual([]);
   expect(describeGrowth(countPressure(GROWING.slice(0, 5), [], true))[0]).toBe(

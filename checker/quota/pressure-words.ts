@@ -67,11 +67,18 @@ export function describeFirst({ atUs, rows, quotaBytes, isAtStart }: FirstEvent)
 
 /** At which size the verification began to spill, and to fail. */
 export function describeCapacity(
-  { spill, cancel }: FirstEvents,
+  { breach, spill, cancel }: FirstEvents,
   { panicked }: EndingCounts,
 ): string[] {
+  // The line above these has the size at the first breach.
+  const when = (event: FirstEvent): string =>
+    event.rows !== undefined &&
+    event.rows === breach?.rows &&
+    event.quotaBytes === breach.quotaBytes
+      ? 'at the same size'
+      : describeFirst(event);
   return [
-    ...(spill ? [`first spill ${describeFirst(spill)}`] : []),
+    ...(spill ? [`first spill ${when(spill)}`] : []),
     ...(cancel ? [`first ${panicked ? 'panic' : 'cancellation'} ${describeFirst(cancel)}`] : []),
   ];
 }

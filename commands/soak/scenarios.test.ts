@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { scenarioRows } from '../../reports/wording/scenario-rows.ts';
 import { shownSettings } from '../../runner/settings/replay-command.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { readTrends } from '../../runner/soak/nights/trends.ts';
@@ -226,6 +227,31 @@ scenarios:
       report: { verdict: 'valid' },
     });
     await expect(scriptedSoak(resume)).rejects.toThrow('has run all its seeds');
+  });
+
+  test.each([
+    ['runs: 3', '5', 'only 4 of 6 seeds ran to the end, because the soak was interrupted'],
+    ['runs: 1', '2', 'only 1 of 2 seeds ran to the end, because the soak was interrupted'],
+    ['for: 4s', '500001', '2 of 2 combinations are incomplete, because the soak was interrupted'],
+  ])('says what an interrupted matrix with %s lacks as a whole', async (size, last, cause) => {
+    const { report } = await scriptedSoak({
+      project: temporaryFolder(),
+      config: `scenarios:\n  stores: { case: bank, ${size}, matrix: { cluster.tikv: [3, 4] } }`,
+      resultOf: (_, seed) => (seed === last ? 'interrupt' : {}),
+    });
+    expect(report?.scenarios).toMatchObject([{ verdict: 'unknown', cause }]);
+  });
+
+  test('accounts for every breach in its table, also for one that completed', async () => {
+    const breaches = { total: 5, spilled: 2, cancelled: 0, panicked: 0, duringFaults: 0 };
+    const { report } = await scriptedSoak({
+      project: temporaryFolder(),
+      config: 'scenarios:\n  one: { case: bank }',
+      resultOf: () => ({ counters: { memory: { breaches } } }),
+    });
+    expect(scenarioRows(report?.scenarios ?? [])).toMatchObject([
+      { breaches: '2 spilled, 3 other' },
+    ]);
   });
 
   test('has a trend for each combination, whatever else its night has run', async () => {

@@ -58,8 +58,12 @@ function rowOf(name: string, totals: ScenarioTotals, isCombination: boolean): Sc
   };
 }
 
+/** The others were only throttled or logged, completed in memory, or were ended by a fault. */
 function describeBreaches({ breaches: { total, ...outcomes } }: ScenarioTotals): string {
-  const some = Object.entries(outcomes).filter(([, times]) => times > 0);
-  const words = some.map(([outcome, times]) => `${count(times)} ${outcome}`).join(', ');
-  return words || (total === 0 ? 'none' : count(total));
+  const named = Object.entries(outcomes).filter(([, times]) => times > 0);
+  if (named.length === 0)
+    return total === 0 ? 'none' : `${count(total)}, none spilled or cancelled`;
+  const others = named.reduce((left, [, times]) => left - times, total);
+  const parts = named.map(([outcome, times]) => `${count(times)} ${outcome}`);
+  return [...parts, ...(others > 0 ? [`${count(others)} other`] : [])].join(', ');
 }

@@ -4,6 +4,7 @@
  * failed, and if each required situation arose in one of them.
  */
 
+import { sum } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
 import { addCounters } from '../../../checker/counters.ts';
 import type { FaultCounters } from '../../../checker/rows/faults.ts';
@@ -68,6 +69,7 @@ function judge(
   const unknown = all.flatMap(({ unknownSeeds }) => unknownSeeds);
   const tolerance = toleranceOf(unknown, sumOf(all, 'seeds'), percent);
   const shortfalls = entries.map((entry) => shortfallOf(entry, totalsOf(entry), evidence));
+  const isMatrix = entries.length > 1;
   const combinations = entries.map((entry, at) => ({
     values: entry.values,
     range: entry.seeds,
@@ -78,31 +80,58 @@ function judge(
   // A situation may have arisen in another shard, so the merge decides.
   const missing = evidence.record.shard ? [] : scenario.required.filter((name) => !counts[name]);
   const lack =
-    shortfalls.find((text) => text !== undefined) ??
+    (isMatrix ? shortfallOfMatrix(entries, all, shortfalls, evidence) : shortfalls[0]) ??
     (missing.length > 0 ? describeMissing(missing, provocationAsKeys) : undefined);
   const result = { name: scenario.name, ...resultOf(all, tolerance, lack), required, combinations };
   return { result, tolerance };
 }
 
-const OUT_OF_TIME = 'its time ran out';
-
 /** What a combination lacks of its plan; undefined if nothing. */
 function shortfallOf(
   entry: Entry,
-  { seeds, finalSeeds, unknownSeeds }: CombinationTotals,
-  { record, totals, obstacle, lacksEvidence, hasUnfinishedShard }: ScenarioEvidence,
+  own: CombinationTotals,
+  evidence: ScenarioEvidence,
 ): string | undefined {
-  if (seeds === 0) return `no seed finished, because ${obstacle ?? OUT_OF_TIME}`;
-  if (lacksEvidence) return obstacle;
-  const planned = countSeeds(entry, record.shard);
-  if (!entry.scenario.isTimed && finalSeeds < planned)
-    return `only ${count(finalSeeds)} of ${counted(planned, 'seed')} finished, because ${obstacle ?? OUT_OF_TIME}`;
+  const { record, totals, obstacle, hasUnfinishedShard } = evidence;
+  const lack = missingSeeds([entry], [own], evidence);
+  if (lack !== undefined) return lack;
   // The seeds of the other shards do not show whether it had its time in that one.
   if (entry.scenario.isTimed && hasUnfinishedShard) return 'a shard did not finish';
   const wasCutOff = entry.scenario.isTimed && !hasSuccessor(entry, record.plan, totals);
   if (wasCutOff && obstacle !== undefined) return `${obstacle} before its time was up`;
   // The tolerance of a scenario must not excuse a combination that has shown nothing.
-  return unknownSeeds.length === seeds ? 'no seed has a verdict' : undefined;
+  return own.unknownSeeds.length === own.seeds ? 'no seed has a verdict' : undefined;
+}
+
+/** Each combination has a row with its own shortfall, so this describes them together. */
+function shortfallOfMatrix(
+  entries: readonly Entry[],
+  all: readonly CombinationTotals[],
+  shortfalls: readonly (string | undefined)[],
+  evidence: ScenarioEvidence,
+): string | undefined {
+  const { length: incomplete } = shortfalls.filter((text) => text !== undefined);
+  if (incomplete === 0) return undefined;
+  const combinations = `${incomplete} of ${entries.length} combinations ${incomplete === 1 ? 'is' : 'are'} incomplete`;
+  const because = evidence.obstacle && `, because ${evidence.obstacle}`;
+  return missingSeeds(entries, all, evidence) ?? `${combinations}${because ?? ''}`;
+}
+
+/** Undefined if these combinations have a result for as many seeds as were planned. */
+function missingSeeds(
+  entries: readonly Entry[],
+  all: readonly CombinationTotals[],
+  { record, obstacle, lacksEvidence }: ScenarioEvidence,
+): string | undefined {
+  const because = `because ${obstacle ?? 'its time ran out'}`;
+  if (sumOf(all, 'seeds') === 0) return `no seed finished, ${because}`;
+  if (lacksEvidence) return obstacle;
+  if (entries.some(({ scenario }) => scenario.isTimed)) return undefined;
+  const planned = sum(entries.map((entry) => countSeeds(entry, record.shard)));
+  const finished = sumOf(all, 'finalSeeds');
+  if (finished >= planned) return undefined;
+  if (finished === 0) return `no seed ran to its end, ${because}`;
+  return `only ${count(finished)} of ${counted(planned, 'seed')} ran to the end, ${because}`;
 }
 
 /** A combination has had its time if one that runs after it has a result. */
@@ -128,7 +157,7 @@ function resultOf(
   lack: string | undefined,
 ): ScenarioTotals {
   const [seeds, invalid] = [sumOf(all, 'seeds'), sumOf(all, 'invalidSeeds')];
-  const unknown = all.reduce((sum, { unknownSeeds }) => sum + unknownSeeds.length, 0);
+  const unknown = sum(all.map(({ unknownSeeds }) => unknownSeeds.length));
   const errors = sumOf(all, 'harnessErrors');
   const isOpen = lack !== undefined || errors > 0 || (unknown > 0 && exceeded);
   const some = (n: number, what: string): string | false =>
@@ -156,9 +185,9 @@ function resultOf(
 
 function sumOf(
   all: readonly CombinationTotals[],
-  field: 'seeds' | 'invalidSeeds' | 'harnessErrors' | 'simulatedSeconds',
+  field: 'seeds' | 'finalSeeds' | 'invalidSeeds' | 'harnessErrors' | 'simulatedSeconds',
 ): number {
-  return all.reduce((sum, totals) => sum + totals[field], 0);
+  return sum(all.map((totals) => totals[field]));
 }
 
 /** `ledger.quota-probe: on and memory.oom-action: cancel`. */

@@ -11,7 +11,7 @@ import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
 import { type JudgedScenario, judgeScenarios } from '../scenarios/judge.ts';
 import { type Tolerance, toleranceOf } from '../scenarios/tolerance.ts';
-import type { SoakEnd } from './soak-end.ts';
+import type { SoakEnd, SoakEnding } from './soak-end.ts';
 import type { SoakReport } from './soak-report.ts';
 
 export interface SoakVerdict extends Pick<SoakReport, 'verdict' | 'exitCode'> {
@@ -50,17 +50,17 @@ export function judgeSoak(
   return { ...verdict, tolerance, scenarios, shortfall };
 }
 
+const OBSTACLES: Readonly<Partial<Record<SoakEnding, string>>> = {
+  failure: 'the soak ended at its first failure',
+  stopped: 'the soak was interrupted',
+  damaged: 'the files of the soak are damaged',
+  failed: 'the soak was aborted',
+};
+
+/** What has kept a soak from its plan, other than its time. */
 function obstacleOf({ ending, missing = [] }: SoakEnd): string | undefined {
-  if (missing.length > 0) return 'a shard is missing';
-  const obstacles = {
-    complete: undefined,
-    time: undefined,
-    failure: 'the soak ended at its first failure',
-    stopped: 'the soak was interrupted',
-    damaged: 'the files of the soak are damaged',
-    failed: 'the soak was aborted',
-  };
-  return obstacles[ending];
+  if (missing.length === 0) return OBSTACLES[ending];
+  return missing.length === 1 ? 'a shard is missing' : `${missing.length} shards are missing`;
 }
 
 /** Each scenario has its own limit. The one that was exceeded, or else reached, is stated. */
@@ -138,9 +138,9 @@ function causeOfSeeds(end: SoakEnd, causes: number, tolerance: Tolerance | undef
   return joined([joined(counts, ''), limit, whyIncomplete(end), resumed, mixed], '; ');
 }
 
-function whyIncomplete({ ending, error, missing = [] }: SoakEnd): string {
-  if (missing.length > 0) return `missing shards: ${missing.join(', ')}`;
-  if (ending === 'damaged') return `its files are damaged: ${error}`;
-  if (ending === 'failed') return `the soak was aborted: ${error}`;
-  return ending === 'stopped' ? 'the soak was interrupted' : '';
+/** The obstacle with its details. A soak that was to end at its first failure is not incomplete. */
+function whyIncomplete(end: SoakEnd): string {
+  const { ending, error, missing = [] } = end;
+  if (ending === 'failure' && missing.length === 0) return '';
+  return joined([obstacleOf(end), missing.join(', ') || error], ': ');
 }
