@@ -106,8 +106,10 @@ function expectFirstEvents(
   ] as const;
   for (const [stated, recounted, words] of events) {
     expect(stated?.rows, words).toBe(recounted?.rows);
-    if (recounted)
-      expect(terminal).toContain(`${words} at ${recounted.rows.toLocaleString('en')} rows`);
+    if (recounted === undefined) continue;
+    const isRepeated = words === 'first spill' && recounted.rows === breach?.rows;
+    const size = isRepeated ? 'the same size' : `${recounted.rows.toLocaleString('en')} rows`;
+    expect(terminal).toContain(`${words} at ${size}`);
   }
   // A sort or an aggregation logs its spill when it begins to write, which is a little later.
   expect(Math.abs((first.breach?.atUs ?? 0) - (breach?.breachUs ?? 0))).toBeLessThan(100_000);
