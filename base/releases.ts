@@ -97,7 +97,7 @@ const PATCH = /\d+\.\d+\.(\d+)/;
 /** `git describe` adds the number of commits since the tag, and the hash. */
 const COMMITS_SINCE_TAG = /-(\d+)-g[\da-f]+/;
 
-/** From its first tag to the end of its branch, v7.1 has had about 1,100, and v8.1 about 500. */
+/** From its first tag to the end of its branch, v7.1 has about 1,100 commits, and v8.1 about 500. */
 const MAX_COMMITS_OF_LINE = 2000;
 
 /**
