@@ -44,6 +44,8 @@ function mayHaveSpilled(record: ExecutionRecord): boolean {
 function wasCancelled(record: ExecutionRecord): boolean {
   const { ending, event, error = '' } = record;
   if (triggerOf(event) === 'KILL' || event === 'disconnect') return true;
+  // The signal may stop only a worker, while the statement completes without it.
+  if (record.wasKilledByLimit) return true;
   if (hasResult(record) || isOutOfSpace(error)) return false;
   const isOverdue = ending === 'hung' || ending === 'timed out';
   return isOverdue || isBreaching(record) || codeOf(error) === ER.QUERY_INTERRUPTED;
