@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { execa } from 'execa';
+import { counted } from '../../../base/counted.ts';
 import { packageRoot } from '../../../package-root.ts';
 import { judge, totals } from './judge.ts';
 import type { LibrarySeedResult } from './seed-result.ts';
@@ -76,7 +77,7 @@ async function check(name: string): Promise<void> {
   const { errors, findings } = judge(warm, fresh, KNOWN_BUGS.get(name));
   const hashes = createHash('sha256').update(warm.map(({ hash }) => hash).join());
   const figures = [
-    `${warm.length} seeds on Node ${process.versions.node}`,
+    `${counted(warm.length, 'seed')} on Node ${process.versions.node}`,
     `digest ${hashes.digest('hex').slice(0, 8)}`,
     ...[...totals(warm)].map(([what, count]) => `${count} ${what}`),
   ];
