@@ -11,7 +11,7 @@ import { limitGarbage } from './compiler.ts';
 import type { LiveReport } from './live-report.ts';
 import type { Progress } from './progress.ts';
 import { measureResources, type Shortage, shortageOf } from './resources.ts';
-import { isCutOff, type TimeLimit } from './time-limit.ts';
+import { isCutOff, isOverdue, type TimeLimit } from './time-limit.ts';
 
 /** Time between two flushes of buffered output to the operating system; wall ms. */
 const FLUSH_MS = 100;
@@ -131,7 +131,7 @@ export class RunObserver implements Observer {
     const ms = performance.now();
     if (state.safety !== undefined) this.loadBeganMs ??= ms;
     const loadMs = ms - (this.loadBeganMs ?? ms);
-    this.isOutOfTime = loadMs >= wallLimitMs;
+    this.isOutOfTime = loadMs >= wallLimitMs || isOverdue(this.control.timeLimit);
     if (ms - this.flushedMs < FLUSH_MS && !this.liveReport?.lacksViolationOf(state))
       return undefined;
     this.flushedMs = ms;

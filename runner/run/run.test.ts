@@ -95,6 +95,17 @@ describe('a run', () => {
     expect(summary.cause).toMatch(/^cut off for exceeding --for in the setup phase/);
   });
 
+  test('that is overdue ends its workload, and is checked before it would be cut off', async () => {
+    const timeLimit = { dueMs: Number.POSITIVE_INFINITY, cutOffMs: performance.now() + 1e6 };
+    const isMidway = midway();
+    const stopping = (): boolean => {
+      if (isMidway()) timeLimit.dueMs = -1e6;
+      return false;
+    };
+    const { summary } = await run({ options, out, progress: SILENT, timeLimit, stopping });
+    expect(summary).toMatchObject({ verdict: 'valid', endedEarly: { reason: 'wall-time' } });
+  });
+
   test('that is interrupted is unknown, and everything up to then is written', async () => {
     const { summary } = await runHere(midway());
     expect(summary).toMatchObject({ verdict: 'unknown', exitCode: 3 });

@@ -20,6 +20,11 @@ export function timeLimitOf(forMs: number): TimeLimit {
   return { dueMs, cutOffMs: dueMs + overrunMs - CLOSING_MS };
 }
 
+/** After a slow setup, the workload must end early enough for its final checks. */
+export function isOverdue(limit: TimeLimit | undefined): boolean {
+  return limit !== undefined && performance.now() >= (limit.dueMs + limit.cutOffMs) / 2;
+}
+
 export function isCutOff(limit: TimeLimit | undefined): boolean {
   return limit !== undefined && performance.now() >= limit.cutOffMs;
 }
