@@ -20,6 +20,12 @@ import type { ServerLog } from '../../logs/server-log.ts';
 const LINE = /Welcome to TiDB|global memory controller|has the risk of OOM/;
 const KILL = 'global memory controller tries to kill the top1 memory consumer';
 const KILLED = 'global memory controller killed the top1 memory consumer successfully';
+/** The field's name on master, from v6.4, and before that. */
+const LIMIT_OF_ALARM = [
+  'tidb-server_memory_limit',
+  'tidb_server_memory_limit',
+  'server-memory-quota',
+];
 const RECORDS = 'oom_record';
 
 export interface WatchedNode {
@@ -101,7 +107,7 @@ export class NodeWatch {
       kind: 'alarm',
       ...time,
       heap: number('system memory usage', 'tidb-server memory usage'),
-      capacity: number('system memory total', 'tidb_server_memory_limit', 'server-memory-quota'),
+      capacity: number('system memory total', ...LIMIT_OF_ALARM),
       ratio: number('memory-usage-alarm-ratio'),
     };
   }
