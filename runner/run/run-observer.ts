@@ -131,7 +131,8 @@ export class RunObserver implements Observer {
     const ms = performance.now();
     if (state.safety !== undefined) this.loadBeganMs ??= ms;
     const loadMs = ms - (this.loadBeganMs ?? ms);
-    this.isOutOfTime = loadMs >= wallLimitMs || isOverdue(this.control.timeLimit);
+    // A workload that has had less than half of its time must not pass, so it is left to be cut off.
+    this.isOutOfTime = loadMs >= wallLimitMs * (isOverdue(this.control.timeLimit) ? 0.5 : 1);
     if (ms - this.flushedMs < FLUSH_MS && !this.liveReport?.lacksViolationOf(state))
       return undefined;
     this.flushedMs = ms;
