@@ -132,7 +132,8 @@ export class RunObserver implements Observer {
     if (state.safety !== undefined) this.loadBeganMs ??= ms;
     const loadMs = ms - (this.loadBeganMs ?? ms);
     // A workload that has had less than half of its time must not pass, so it is left to be cut off.
-    this.isOutOfTime = loadMs >= wallLimitMs * (isOverdue(this.control.timeLimit) ? 0.5 : 1);
+    this.isOutOfTime =
+      loadMs >= wallLimitMs || (isOverdue(this.control.timeLimit) && isHalfDone(state));
     if (ms - this.flushedMs < FLUSH_MS && !this.liveReport?.lacksViolationOf(state))
       return undefined;
     this.flushedMs = ms;
@@ -152,4 +153,8 @@ export class RunObserver implements Observer {
     this.peakBytes = Math.max(this.peakBytes, process.memoryUsage.rss());
     return this.peakBytes;
   }
+}
+
+function isHalfDone({ safety, nowUs }: RunState): boolean {
+  return safety !== undefined && nowUs >= (safety.fromUs + safety.untilUs) / 2;
 }

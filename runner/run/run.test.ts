@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { resolveOptions } from '../settings/options.ts';
@@ -95,21 +95,12 @@ describe('a run', () => {
     expect(summary.cause).toMatch(/^cut off for exceeding --for in the setup phase/);
   });
 
-  test.each([
-    [0.6, 'wall-time'],
-    [0.4, undefined],
-  ])('that is overdue after %d of its time ends early for the reason %s', async (share, reason) => {
-    const wallLimitMs = 1e6;
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-    onTestFinished(() => clock.mockRestore());
-    const isMidway = midway();
-    const stopping = (): boolean => {
-      if (isMidway()) clock.mockReturnValue(share * wallLimitMs);
-      return false;
-    };
-    const limits = { wallLimitMs, timeLimit: { dueMs: -wallLimitMs, cutOffMs: wallLimitMs } };
-    const { summary } = await run({ options, out, progress: SILENT, ...limits, stopping });
-    expect([summary.verdict, summary.endedEarly?.reason]).toEqual(['valid', reason]);
+  test('that is overdue ends its workload with all checks, but not before half of it', async () => {
+    const timeLimit = { dueMs: -1e9, cutOffMs: 1e9 };
+    const request = { options, out, progress: SILENT, timeLimit };
+    const { summary } = await run({ ...request, stopping: () => false });
+    expect(summary).toMatchObject({ verdict: 'valid', endedEarly: { reason: 'wall-time' } });
+    expect(summary.endedEarly?.atSeconds).toBeGreaterThanOrEqual(5);
   });
 
   test('that is interrupted is unknown, and everything up to then is written', async () => {
