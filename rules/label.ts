@@ -17,6 +17,8 @@ export interface Label {
   readonly chance?: number;
   /** Present if the time of the run ended before its repetitions did. */
   readonly isCutShort?: true;
+  /** Present if it has the same defect as another regression: the name of that finding. */
+  readonly partOf?: string;
   /** The evidence, as a clause. */
   readonly reason: string;
 }

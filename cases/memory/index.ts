@@ -16,6 +16,7 @@
  * record into one history, and share their steering (`shared-search.ts`).
  *
  * Before all that, the jobs divide the run's SQL scripts among them (`scripts/script-run.ts`).
+ * If the server shows which changed lines a statement runs, `aim.ts` prefers those statements.
  *
  * Most executions get their quota from the session variable. The other ways to set a quota are used
  * as follows:
@@ -98,7 +99,7 @@ export class MemoryCase implements Case {
       const options = { process: at, processes: servers.length, node: at, spread: false };
       return new MemorySearch(new Client(ctx, options), server, profile, pauseUs, shared);
     });
-    await Promise.all(this.jobs.map(setUpJob));
+    await Promise.all(this.jobs.map((job) => setUpJob(job, servers.length === 1)));
   }
 
   async run(_ctx: CaseContext, deadline: Deadline): Promise<void> {
@@ -115,11 +116,11 @@ export class MemoryCase implements Case {
   }
 }
 
-async function setUpJob(job: MemorySearch): Promise<void> {
+async function setUpJob(job: MemorySearch, isAlone: boolean): Promise<void> {
   // Waits until the cluster serves requests.
   await executeWithRetry(job.client, 'BEGIN');
   job.client.close();
-  await job.setup();
+  await job.setup(isAlone);
 }
 
 async function finishJob(ctx: CaseContext, job: MemorySearch): Promise<void> {

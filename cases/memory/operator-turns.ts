@@ -78,6 +78,10 @@ function hasSubject({ scenario, operators }: ExplainedScenario, subject: string)
   return STATEMENT_KINDS[subject]?.test(textOf(scenario)) ?? operators.includes(subject);
 }
 
+export function subjectsOf(statement: ExplainedScenario): string[] {
+  return Object.keys(PATTERNS).filter((subject) => hasSubject(statement, subject));
+}
+
 export class OperatorTurns {
   /** Whether each subject has had a turn. */
   hasMetAll = false;
@@ -104,7 +108,8 @@ export class OperatorTurns {
     return found;
   }
 
-  private async statementWith(
+  /** Undefined if the round's tables or the server allow none. */
+  async statementWith(
     subject: string,
     generate: () => Scenario,
     explain: (scenario: Scenario) => Promise<ExplainedScenario>,

@@ -8,6 +8,7 @@ import {
 } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
+import { linesOfAny } from '../../checker/contract/line-counts.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { SCRIPT, type ScriptCounts } from '../../checker/contract/script-counts.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
@@ -30,6 +31,7 @@ import {
 import { isMultiplied } from './generate/joins.ts';
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
+import { subjectsOf } from './operator-turns.ts';
 import { PressureSteps } from './pressure.ts';
 import { runProbes } from './probes.ts';
 import type { SqlScript } from './scripts/parse-script.ts';
@@ -71,6 +73,9 @@ export class MemorySearch extends CaseClient {
   /** The random statements of this round. */
   private statements = 0;
   private hasBreached = false;
+  private isProbeDue = false;
+  /** Those that the executions of the present statement have run. */
+  private changedLines: readonly string[] | undefined = undefined;
 
   /** @param pauseUs between two statements */
   constructor(
@@ -90,13 +95,25 @@ export class MemorySearch extends CaseClient {
     );
   }
 
-  /** Creates the first tables before the faults begin. Without it, the first statement does. */
-  async setup(): Promise<void> {
-    // The settings of later rounds depend on the variables that the server has.
-    if (this.roundNumber > 0) this.offers = await this.readOffers();
+  /**
+   * Creates the first tables before the faults begin. Without it, the first statement does.
+   *
+   * @param isAlone whether it is the only job. Several have no faults, and wait for no probe.
+   */
+  async setup(isAlone = true): Promise<void> {
+    this.isProbeDue = this.roundNumber === 0;
+    if (!isAlone) {
+      // The settings of later rounds depend on the variables that the server has.
+      this.offers = await this.readOffers();
+      return;
+    }
     this.round = await this.newRound();
-    if (this.roundNumber === 0) await this.probe();
-    await this.runner.tables.prepare({ setup: this.round.tables.setup, server: this.round.server });
+    await this.probe();
+    if (this.shared.scripts.length === 0)
+      await this.runner.tables.prepare({
+        setup: this.round.tables.setup,
+        server: this.round.server,
+      });
     this.offers ??= await this.readOffers();
   }
 
@@ -117,7 +134,9 @@ export class MemorySearch extends CaseClient {
 
   protected async loop(deadline: Deadline): Promise<void> {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
-    if (this.shared.scripts.length > 0) await this.runScripts(isOver);
+    const fromUs = this.ctx.nowUs();
+    if (this.isProbeDue) await this.probe().catch(ignoreFailure);
+    if (this.shared.scripts.length > 0) await this.runScripts(isOver, fromUs);
     let pauseUs = this.profile.delayUs ?? 0;
     let roundFromUs = this.ctx.nowUs();
     while (await this.pause(pauseUs, deadline)) {
@@ -144,17 +163,17 @@ export class MemorySearch extends CaseClient {
     }
   }
 
-  private async runScripts(isRunOver: () => boolean): Promise<void> {
+  private async runScripts(isRunOver: () => boolean, fromUs: number): Promise<void> {
     const { ctx, server, choices, runner, shared } = this;
     const { scripts = [], limitUs = Number.POSITIVE_INFINITY } = ctx.scripts ?? {};
-    const untilUs = ctx.nowUs() + limitUs;
-    const isOver = (): boolean => isRunOver() || ctx.nowUs() >= untilUs;
+    const { scriptLines: lineCounts } = shared;
+    const isOver = (): boolean => isRunOver() || ctx.nowUs() >= fromUs + limitUs;
     const report = (record: ExecutionRecord): void => void this.report(record, ctx.nowUs());
     const count = (value: ScriptCounts): void =>
       this.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs: ctx.nowUs() });
     if (shared.scripts.length === scripts.length) count({ given: scripts.length });
     while (shared.scripts.length > 0 && !isOver()) {
-      const site = { server, choices, tables: runner.tables, report, isOver };
+      const site = { server, choices, tables: runner.tables, lineCounts, report, isOver };
       const counts = await new ScriptRun(shared.scripts.shift() as SqlScript, site)
         .run()
         .catch(ignoreFailure);
@@ -168,6 +187,7 @@ export class MemorySearch extends CaseClient {
 
   private async probe(): Promise<void> {
     const { ctx, runner, server, profile } = this;
+    this.isProbeDue = false;
     if (ctx.isVirtual || profile.isSmall || profile.isBasic || !server.configure) return;
     const { variables } = this.offers ?? (await this.readOffers());
     ctx.log(
@@ -219,6 +239,7 @@ export class MemorySearch extends CaseClient {
     const invokedAtUs = ctx.nowUs();
 
     let scenario: Scenario | undefined;
+    this.changedLines = undefined;
     try {
       this.round ??= await this.newRound();
       this.offers ??= await this.readOffers();
@@ -249,6 +270,7 @@ export class MemorySearch extends CaseClient {
         const edge = new StorageEdge(choices, tmpStorageQuotaBytes, tables.rows);
         await this.approachFullStorage(reference, edge, isOver);
       } else await this.applyPressure(reference, isOver);
+      await this.followAim(reference, isOver);
       return true;
     } catch (thrown) {
       // A statement may also kill the server while it is planned, or long after its end.
@@ -265,12 +287,18 @@ export class MemorySearch extends CaseClient {
     }
   }
 
-  /** Once each operator has had a turn, every other statement is chosen for its novelty again. */
+  /**
+   * Every third statement is aimed at the change. Once each operator has had a turn, every other
+   * statement is chosen for its novelty again.
+   */
   private async chooseStatement(
     generate: () => Scenario,
     explain: (scenario: Scenario) => Promise<ExplainedScenario>,
   ): Promise<ExplainedScenario> {
-    const { turns, steering } = this.shared;
+    const { turns, steering, aim } = this.shared;
+    const subject = this.statements % 3 === 1 && aim.nextSubject();
+    const aimed = subject && (await turns?.statementWith(subject, generate, explain));
+    if (aimed) return aimed;
     const hasTurn = turns !== undefined && (!turns.hasMetAll || this.statements % 2 === 0);
     const inTurn = hasTurn && (await turns.next(generate, explain));
     if (inTurn) return inTurn;
@@ -300,7 +328,27 @@ export class MemorySearch extends CaseClient {
       steps.learn(executed);
     }
     await this.execute(reference, steps.forKill());
+    await this.followAim(reference, isOver);
     return true;
+  }
+
+  /** A statement that has run rare lines of the change gets more kinds of pressure. */
+  private async followAim(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
+    const { ctx, changedLines } = this;
+    const { aim, steering } = this.shared;
+    if (changedLines === undefined) return;
+    aim.learn(subjectsOf(reference), changedLines);
+    const steps = this.stepsFor(reference);
+    const untilUs = ctx.nowUs() + this.statementLimitUs / 2;
+    for (let left = aim.executionsFor(changedLines); left > 0; left--) {
+      if (ctx.nowUs() >= untilUs || isOver()) return;
+      const event =
+        left % 3 === 0 ? steering.chooseEvent(reference, this.server.events) : undefined;
+      const pressure = left % 4 === 0 ? steps.atFirstAllocations() : steps.next(event);
+      const executed = await this.execute(reference, pressure);
+      steps.learn(executed);
+      left += Math.min(0, executed.earned);
+    }
   }
 
   private async referenceOf(scenario: Scenario): Promise<ReferenceExecution> {
@@ -401,7 +449,9 @@ export class MemorySearch extends CaseClient {
   private report(record: ExecutionRecord, invokedAtUs: number): ContractViolation[] {
     const violations = judge(record);
     this.ctx.onSearched?.(record, violations);
-    const { scenario, plan, panics, liveMemory, sent, ...brief } = record;
+    const { scenario, plan, panics, liveMemory, sent, changedLines, ...brief } = record;
+    if (changedLines)
+      this.changedLines = linesOfAny([record, { changedLines: this.changedLines ?? [] }]);
     const { error = '', ending, result } = record;
     this.damage.add(record);
     this.hasBreached ||= isBreaching(record);

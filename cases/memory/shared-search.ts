@@ -1,5 +1,7 @@
+import { LineCounts } from '../../checker/contract/line-counts.ts';
 import type { CaseContext } from '../shared/case.ts';
 import { Choices } from '../shared/choices.ts';
+import { Aim } from './aim.ts';
 import { OperatorTurns } from './operator-turns.ts';
 import { Rotation } from './rotation.ts';
 import type { SqlScript } from './scripts/parse-script.ts';
@@ -13,15 +15,19 @@ import { Steering } from './steering.ts';
 export class SharedSearch {
   readonly choices: Choices;
   readonly steering: Steering;
+  readonly aim: Aim;
   readonly rotation: Rotation;
   /** Absent on the simulation, whose many seeds meet every operator. */
   readonly turns: OperatorTurns | undefined;
   /** Those that no job has begun. */
   readonly scripts: SqlScript[] = [];
+  /** How many statements of those scripts have run each changed line. */
+  readonly scriptLines = new LineCounts();
   private rounds = 0;
 
   constructor(ctx: Pick<CaseContext, 'rng' | 'isVirtual'>, { isBasic }: SearchProfile) {
     this.choices = new Choices(ctx.rng('memory'));
+    this.aim = new Aim(this.choices);
     this.rotation = new Rotation(this.choices);
     this.turns = ctx.isVirtual || isBasic ? undefined : new OperatorTurns(this.choices);
     this.steering = new Steering(new Choices(ctx.rng('memory-steering')), !ctx.isVirtual);

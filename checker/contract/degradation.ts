@@ -5,7 +5,12 @@
 import { formatSize } from '../../base/size.ts';
 import type { ExecutionRecord } from './execution.ts';
 import type { ContractFinding, ContractViolation } from './finding.ts';
-import { type BaseOutcome, QUOTA_OUTCOMES, type QuotaOutcome } from './scenario.ts';
+import {
+  type BaseFigure,
+  type BaseOutcome,
+  QUOTA_OUTCOMES,
+  type QuotaOutcome,
+} from './scenario.ts';
 
 const DID: Readonly<Record<QuotaOutcome, string>> = {
   completed: 'completed in memory',
@@ -28,31 +33,84 @@ export function changeBetween(
   return onBuild === 'completed' && onBase !== 'completed' ? 'escapes' : undefined;
 }
 
+/** For comparing figures, a statement that KILL has reached counts as cancelled. */
+export function comparableOutcomeOf(record: ExecutionRecord): QuotaOutcome | undefined {
+  return record.event === 'KILL' ? 'cancelled' : quotaOutcomeOf(record);
+}
+
+/** Undefined if the server has not reported it. */
+export function figureOf(
+  { memoryBytes, diskBytes, seconds, accounting }: ExecutionRecord,
+  { name, operator }: Pick<BaseFigure, 'name' | 'operator'>,
+): number | undefined {
+  if (operator !== undefined) return accounting?.operatorBytes?.[operator];
+  return { memory: memoryBytes, disk: diskBytes, seconds }[name];
+}
+
 export function degradation(record: ExecutionRecord): ContractViolation | undefined {
   const { onBase } = record.scenario ?? {};
+  if (onBase === undefined || record.result === 'reference') return undefined;
+  const { figure } = onBase;
+  const texts = figure ? otherFigure(record, onBase, figure) : otherOutcome(record, onBase);
+  return texts && { ...nameOf(onBase), suspects: onBase.operators, ...texts };
+}
+
+type Texts = Pick<ContractViolation, 'expected' | 'observed'>;
+
+function otherOutcome(record: ExecutionRecord, onBase: BaseOutcome): Texts | undefined {
   const outcome = quotaOutcomeOf(record);
-  if (onBase === undefined || outcome === undefined || record.result === 'reference')
-    return undefined;
   const change = changeBetween(outcome, onBase.outcome);
-  if (change !== (onBase.escapes ? 'escapes' : 'worse')) return undefined;
+  if (outcome === undefined || change !== (onBase.escapes ? 'escapes' : 'worse')) return undefined;
   const ofBase = `${DID[onBase.outcome]} under ${formatSize(onBase.quotaBytes)}`;
   return {
-    ...nameOf(onBase),
-    suspects: onBase.operators,
     expected: `the same outcome as on the base, where it ${ofBase}`,
-    observed: `the statement ${DID[outcome]}; on the base it ${ofBase}`,
+    observed: `${subjectOf(record)} ${DID[outcome]}; on the base it ${ofBase}`,
   };
 }
 
-function nameOf({
-  escapes,
-  holdsMore,
-  outcome,
-}: BaseOutcome): Pick<ContractViolation, 'kind' | 'rule' | 'symptom'> {
-  const excess = { kind: 'excess memory', rule: 'quota.enforced' } as const;
-  if (escapes) return { ...excess, symptom: 'escapes the quota that stops the base' };
+function otherFigure(
+  record: ExecutionRecord,
+  { outcome }: BaseOutcome,
+  figure: BaseFigure,
+): Texts | undefined {
+  const { name, operator, value, limit } = figure;
+  const own = figureOf(record, figure);
+  if (own === undefined || comparableOutcomeOf(record) !== outcome) return undefined;
+  if (limit > value ? own <= limit : own >= limit) return undefined;
+  const format = (amount: number): string =>
+    name === 'seconds' ? `${Math.round(1000 * amount)} ms` : formatSize(amount);
+  const did = {
+    memory: `tracked ${format(own)}${outcome === 'cancelled' ? ' before it stopped' : ''}`,
+    disk: `tracked ${format(own)} on disk`,
+    seconds: `stopped after ${format(own)}`,
+  }[name];
+  const ofBase = `${limit > value ? 'at most' : 'at least'} ${format(value)}`;
+  return {
+    expected: `about the same as on the base, where it was ${ofBase}`,
+    observed: `${operator ?? subjectOf(record)} ${did}; on the base ${ofBase}`,
+  };
+}
+
+function subjectOf({ scenario }: ExecutionRecord): string {
+  const { executions = 1 } = scenario ?? {};
+  return executions > 1 ? `execution ${executions} in one session` : 'the statement';
+}
+
+type Name = Pick<ContractViolation, 'kind' | 'rule' | 'symptom'>;
+
+const EXCESS = { kind: 'excess memory', rule: 'quota.enforced' } as const;
+
+function nameOf({ escapes, holdsMore, outcome, figure }: BaseOutcome): Name {
+  if (figure?.name === 'seconds')
+    return { kind: 'hang', rule: 'quota.ends', symptom: 'stops later than on the base' };
+  if (figure !== undefined) {
+    const what = `${escapes ? 'less' : 'more'} ${figure.name === 'disk' ? 'disk usage' : 'memory'}`;
+    const when = outcome === 'cancelled' ? ' before it stops' : '';
+    return { ...EXCESS, symptom: `tracks ${what} than the base${when}` };
+  }
+  if (escapes) return { ...EXCESS, symptom: 'escapes the quota that stops the base' };
   if (holdsMore || outcome === 'completed')
-    return { ...excess, symptom: 'needs a larger quota than the base' };
+    return { ...EXCESS, symptom: 'needs a larger quota than the base' };
   const symptom = 'cancelled where the base spills';
   return { kind: 'wrong error', rule: 'quota.clean-cancel', symptom };
 }

@@ -131,6 +131,8 @@ export interface Accounting {
   readonly smallStatement?: 'completed' | 'cancelled';
   /** Of EXPLAIN ANALYZE: the operators that have held rows, and show no memory. */
   readonly untrackedOperators?: readonly string[];
+  /** Of EXPLAIN ANALYZE: the peak memory of the operators, added up by their names. */
+  readonly operatorBytes?: Readonly<Record<string, number>>;
 }
 
 /** What further experiments have shown about the cause of a wrong result. */
@@ -211,6 +213,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly liveMemory?: LiveMemory;
   /** Absent on the simulation, whose nodes audit their trackers themselves. */
   readonly accounting?: Accounting;
+  /** The lines of the change under test that ran meanwhile, as `file:line`; absent if unknown. */
+  readonly changedLines?: readonly string[];
   readonly seconds?: number;
   /** The statement as it was sent, by which a report finds its memory, requests and log lines. */
   readonly sent?: InvolvedStatement;

@@ -47,6 +47,20 @@ export interface BaseOutcome {
   readonly escapes?: true;
   /** Present if that operator tracks more memory on the build, even without pressure. */
   readonly holdsMore?: true;
+  /** Present if it ends alike on both builds under the same quota, and only a figure differs. */
+  readonly figure?: BaseFigure;
+}
+
+/** A figure of an execution that clearly differs between the build and its base. */
+export interface BaseFigure {
+  /** Its peak of tracked memory or of temporary storage in bytes, or its time. */
+  readonly name: 'memory' | 'disk' | 'seconds';
+  /** Present if it is the memory of this operator in EXPLAIN ANALYZE. */
+  readonly operator?: string;
+  /** Of the values on the base, the one that is nearest to those on the build. */
+  readonly value: number;
+  /** The middle between both builds. An execution beyond it has the finding. */
+  readonly limit: number;
 }
 
 /** Everything that repeats an execution on an empty database. */

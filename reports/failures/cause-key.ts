@@ -15,7 +15,7 @@ export function causeKeyOf(identity: Violation): string {
   // A check that could not decide has nothing in common with a violation of its rule.
   if (harm === undefined) return `no verdict\n${keyOf(identity)}`;
   // Which check reports a finding depends on the case.
-  if (finding !== undefined) return keyOfFinding(variant ?? '');
+  if (finding !== undefined) return keyOfFinding(identity.label?.partOf ?? variant ?? '');
   // These rules all read one table, and chance decides which of them sees its damage.
   if (rule.startsWith('ledger.') && harmsData(harm))
     return keyOf({ rule: 'ledger', variant: harm });

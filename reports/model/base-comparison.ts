@@ -42,6 +42,17 @@ export interface BaseComparison extends ComparedBuilds {
   readonly coverage?: ChangeCoverage;
   /** Why a run has no `coverage`, and how to get it. */
   readonly whyNoCoverage?: string;
+  /** The statements that ran changed lines; absent if single statements could not be observed. */
+  readonly aim?: {
+    /** Number of those that were kept for the comparison. */
+    readonly reaching: number;
+    /** Number of those that the base has executed too. */
+    readonly compared: number;
+  };
+  /** Why a run with `coverage` has no `aim`. */
+  readonly whyNoAim?: string;
+  /** Of a soak: the signatures of the inherited findings that no earlier night had. */
+  readonly newInherited?: readonly string[];
   /** Why the comparison did not finish; absent if it did. */
   readonly incomplete?: string;
 }

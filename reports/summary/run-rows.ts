@@ -42,7 +42,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     ...rowWith('expected', [expected.join('; ')]),
     ...baseRows(
       summary.base,
-      violations.filter(({ finding }) => !finding),
+      violations.filter(({ finding, label }) => !finding || label?.partOf),
     ),
   ];
   if (running) return soFar;

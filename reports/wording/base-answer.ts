@@ -5,6 +5,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Label } from '../../rules/label.ts';
 import type { Violation } from '../../rules/violation.ts';
+import { NEW } from '../failures/novelty.ts';
 import type { BaseComparison, ComparedBuilds } from '../model/base-comparison.ts';
 import type { MarkedDiff } from '../model/change-coverage.ts';
 import { joined } from '../terminal/terminal.ts';
@@ -18,17 +19,19 @@ export interface CoverageFacts extends Pick<BaseComparison, 'coverage' | 'whyNoC
 
 export type ComparisonFacts = ComparedBuilds &
   CoverageFacts &
-  Pick<BaseComparison, 'statements' | 'incomplete'>;
+  Pick<BaseComparison, 'statements' | 'aim' | 'whyNoAim' | 'newInherited' | 'incomplete'>;
 
 /**
  * @param labels one for each distinct finding; undefined for one that was not repeated
  * @param isUndecided whether a run has no verdict, so that it may have missed a regression
  */
 export function comparisonOf(
-  { build, base, isIdentical, statements, incomplete, coverage, whyNoCoverage }: ComparisonFacts,
+  facts: ComparisonFacts,
   labels: readonly (Label | undefined)[],
   isUndecided: boolean,
 ): BaseComparison {
+  const { build, base, isIdentical, statements, incomplete, coverage, whyNoCoverage } = facts;
+  const { aim, whyNoAim, newInherited = [] } = facts;
   const named = (name: Label['name'] | undefined): number =>
     labels.filter((label) => label?.name === name).length;
   const [regressions, inherited] = [named('regression'), named('inherited')];
@@ -49,7 +52,10 @@ export function comparisonOf(
     isIdentical && 'the build and the base are identical files',
     failing > 0 && `${counted(failing, 'unconfirmed finding')} ${failing > 1 ? 'fail' : 'fails'}`,
     findingsAre(unlabelled, 'not compared'),
-    findingsAre(inherited, 'inherited'),
+    findingsAre(
+      inherited,
+      newInherited.length > 0 ? `inherited, ${count(newInherited.length)} ${NEW}` : 'inherited',
+    ),
     findingsAre(unconfirmed - failing, 'unconfirmed'),
     incomplete !== undefined && 'the comparison is incomplete',
   ];
@@ -66,6 +72,9 @@ export function comparisonOf(
     ...(statements && { statements }),
     ...(coverage && { coverage }),
     ...(whyNoCoverage && { whyNoCoverage }),
+    ...(aim && { aim }),
+    ...(whyNoAim && { whyNoAim }),
+    ...(newInherited.length > 0 && { newInherited }),
     ...(incomplete && { incomplete }),
   };
 }
@@ -97,9 +106,9 @@ export function baseRows(
   soakFolder = '',
 ): ResultRow[] {
   if (comparison === undefined) return [];
-  const { base, statements, incomplete } = comparison;
+  const { base, statements, incomplete, newInherited = [] } = comparison;
   const compared = statements
-    ? `${count(statements)} of the search's statements compared under falling quotas`
+    ? `${counted(statements, 'statement')} compared under falling quotas`
     : 'no statement compared under falling quotas';
   const labelled = others.filter((one): one is Labelled => one.label !== undefined);
   const byReport = groupBy(labelled, (violation) => reportOf(violation, soakFolder));
@@ -108,7 +117,11 @@ export function baseRows(
     ...[...byReport].flatMap(([path, own]) => [...own.map(labelLine), ...(path ? [path] : [])]),
   ];
   const foldedAs = labelled.length > 0 && counted(labelled.length, 'labelled finding');
-  return [{ name: 'base', lines, ...(foldedAs && { foldedAs }) }, ...changeRows(comparison)];
+  return [
+    { name: 'base', lines, ...(foldedAs && { foldedAs }) },
+    ...(newInherited.length > 0 ? [{ name: 'new in base', lines: newInherited }] : []),
+    ...changeRows(comparison),
+  ];
 }
 
 type Labelled = Violation & { readonly label: Label };
@@ -123,6 +136,6 @@ function reportOf({ variant, finding, label, runDir }: Labelled, soakFolder: str
   const run = `${soakFolder}/${runDir}`;
   if (finding === undefined) return `report: ${run}/report.html`;
   return label.fails
-    ? `bug report: ${run}/findings/${variant}/issue.md`
+    ? `bug report: ${run}/findings/${label.partOf ?? variant}/issue.md`
     : `bug reports: ${run}/findings`;
 }

@@ -14,7 +14,8 @@ export function untestedChange(coverage: ChangeCoverage | undefined): string | u
   return `none of the changed code ${isCertain ? 'ran' : 'is known to have run'}`;
 }
 
-export function changeRows({ coverage, whyNoCoverage }: BaseComparison): ResultRow[] {
+export function changeRows(comparison: BaseComparison): ResultRow[] {
+  const { coverage, whyNoCoverage } = comparison;
   if (coverage === undefined)
     return whyNoCoverage ? [{ name: 'change', lines: [`not measured: ${whyNoCoverage}`] }] : [];
   const { ran, missed, files, lostProcesses } = coverage;
@@ -30,10 +31,19 @@ export function changeRows({ coverage, whyNoCoverage }: BaseComparison): ResultR
   const more = listed.length - FILES_LISTED;
   const lines = [
     total + (lostProcesses > 0 && missed > 0 ? lost : ''),
+    ...(ran > 0 ? aimLines(comparison) : []),
     ...listed.slice(0, FILES_LISTED),
     ...(more > 0 ? [`and ${counted(more, 'more file')}, which the JSON lists`] : []),
   ];
   return [{ name: 'change', lines }];
+}
+
+function aimLines({ aim, whyNoAim }: BaseComparison): string[] {
+  if (aim === undefined) return whyNoAim ? [`the search was not aimed at them: ${whyNoAim}`] : [];
+  const { reaching, compared } = aim;
+  return [
+    `${count(compared)} of ${counted(reaching, 'sampled statement')} that ran them also ran on the base`,
+  ];
 }
 
 /** `3-5,9` */

@@ -26,8 +26,8 @@ export function answerFor(
   facts: ComparisonFacts,
   violations: readonly Violation[],
 ): NonNullable<RunSummary['base']> {
-  const compared = violations.filter(
-    ({ harm, isExpected, label }) => label || (harm && !isExpected),
+  const compared = violations.filter(({ harm, isExpected, label }) =>
+    label ? label.partOf === undefined : harm && !isExpected,
   );
   const labels = [...groupBy(compared, entryOf).values()].map(
     (same) => same.toSorted((a, b) => severityOf(b.label) - severityOf(a.label))[0]?.label,

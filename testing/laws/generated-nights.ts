@@ -79,6 +79,15 @@ export class GeneratedNights {
   /** The soaks of one night have different cases, and begin an hour apart. */
   add(day: number, runs: FailingSeeds, name: 'all' | 'ledger' = 'all'): SoakReport {
     const first = 100 * ++this.soaks;
+    const failed = runs.map((run, at) => resultOf(run, `${first + at}`));
+    return this.addResults(day, [sampleResult('1'), ...failed], name);
+  }
+
+  addResults(
+    day: number,
+    results: readonly SeedResult[],
+    name: 'all' | 'ledger' = 'all',
+  ): SoakReport {
     const path = join(this.out, 'soak', `${name}-${day}`);
     const swarm = { pins: {}, nemeses: [], runTime: SHORT_RUNS };
     const plan = { case: name, swarm, checkDeterminism: false };
@@ -86,7 +95,6 @@ export class GeneratedNights {
     const startedAt = `2026-11-${10 + day}T0${name === 'all' ? 2 : 3}:00:00.000Z`;
     writeFileSync(join(path, 'soak.json'), JSON.stringify({ ...record, startedAt }));
     const folder = SoakFolder.open(path);
-    const results = [sampleResult('1'), ...runs.map((run, at) => resultOf(run, `${first + at}`))];
     const report = composeSoakReport({
       folder,
       end: sampleEnd(results),

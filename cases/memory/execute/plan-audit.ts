@@ -14,7 +14,10 @@ const ALWAYS_TRACKED: readonly string[] = ['Sort', 'TopN', 'HashAgg', 'HashJoin'
  */
 const REPEATS_INPUT: readonly string[] = ['Apply', 'Shuffle', 'CTE'];
 
-/** The record of EXPLAIN ANALYZE on a real TiDB, with the operators that show no memory. */
+/** The units of `FormatBytes` in TiDB's `util/memory`. */
+const UNITS = ['Bytes', 'KB', 'MB', 'GB'];
+
+/** The record of EXPLAIN ANALYZE on a real TiDB, with the memory that its operators show. */
 export function withPlanAudit(
   record: ExecutionRecord,
   analyzed: QueryResult | undefined,
@@ -35,5 +38,19 @@ export function withPlanAudit(
       ? [operator]
       : [];
   });
-  return withAccounting(record, { untrackedOperators: [...new Set(untracked)] });
+  const untrackedOperators = [...new Set(untracked)];
+  return withAccounting(record, { untrackedOperators, operatorBytes: bytesByOperator(analyzed) });
+}
+
+function bytesByOperator({ columns, rows }: QueryResult): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const row of rows) {
+    const cell = (column: string): string => String(row[columns.indexOf(column)]);
+    const [operator] = /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(cell('id')) ?? [];
+    if (operator === undefined || cell('task') !== 'root') continue;
+    const [amount, unit = ''] = cell('memory').split(' ');
+    const bytes = UNITS.includes(unit) ? Number(amount) * 1024 ** UNITS.indexOf(unit) : 0;
+    sums[operator] = (sums[operator] ?? 0) + Math.round(bytes);
+  }
+  return sums;
 }

@@ -33,6 +33,10 @@ const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 /** The operators of the statements that EXPLAIN does not take. */
 const UNPLANNED = ['Show', 'Analyze'];
 
+const READS = /^(?:EXPLAIN ANALYZE )?\W*SELECT\b/i;
+const STAYS_IN_TRANSACTION =
+  /^(?:EXPLAIN ANALYZE )?\W*(?:SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE)\b/i;
+
 export interface RunnerContext extends Pick<CaseContext, 'nowUs' | 'excuseFor'> {
   readonly server: ServerAccess;
 }
@@ -203,8 +207,9 @@ export class ScenarioRunner {
 
   /** Decides how an execution ended, and keeps what it has left from counting against the next. */
   conclude({ past, isScript, sql }: Scenario, record: ExecutionRecord): ExecutionRecord {
-    // The write of a script commits, and its hang would keep its database from being dropped.
-    if (isScript && !/^\W*SELECT\b/i.test(sql)) this.tables.forget();
+    // The write of a script may commit, and its hang would keep its database from being dropped.
+    const isUndone = (past.length > 0 ? STAYS_IN_TRANSACTION : READS).test(sql);
+    if (isScript && !isUndone) this.tables.forget();
     if (isScript && record.ending === 'hung') this.tables.reset();
     if (record.crash !== undefined) this.tables.reset();
     if (record.ending === 'hung') {

@@ -59,7 +59,7 @@ export class QuotaClimb {
     return this.steps.some(({ session }) => session !== 'usable');
   }
 
-  async climb(quotas: readonly number[]): Promise<void> {
+  async climb(quotas: Iterable<number>): Promise<void> {
     const { isWrite } = this.statement;
     const expected = isWrite ? await this.rehearse() : await this.readReference();
     if (this.isSessionLost || (!isWrite && expected === undefined)) return;
@@ -84,6 +84,7 @@ export class QuotaClimb {
       nextQuotaBytes: AMPLE_QUOTA_BYTES,
       limitUs: Math.max(limitUs * (server.slowdown ?? 1), server.leastLimitUs ?? 0),
       isUnmeasured: true,
+      isRepeatedIfCancelled: statement.tables.length === 0,
       mayFailWith,
       send: () => session.digest(statement.sql, 'text', 0),
     });
@@ -199,12 +200,19 @@ function differing(contents: Contents, other: Contents): number {
   return contents.findIndex((digest, at) => !areEqual(digest, other[at]));
 }
 
-/** Each quota is two to three times the one before, so that two runs try different ones. */
-export function risingQuotas(choices: Choices): number[] {
-  const quotas = [1];
+/**
+ * The step between two quotas is random, so that two runs try different ones.
+ *
+ * @param growthOf gives the range of the next step, in percent
+ */
+export function* risingQuotas(
+  choices: Choices,
+  growthOf: () => readonly [least: number, most: number],
+): Generator<number> {
+  yield 1;
   for (let bytes = SECOND_QUOTA_BYTES; bytes < AMPLE_QUOTA_BYTES; ) {
-    quotas.push(bytes);
-    bytes = choices.between(2 * bytes, 3 * bytes);
+    yield bytes;
+    bytes += Math.ceil((bytes * choices.between(...growthOf())) / 100);
   }
-  return [...quotas, AMPLE_QUOTA_BYTES];
+  yield AMPLE_QUOTA_BYTES;
 }

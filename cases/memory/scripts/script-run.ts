@@ -10,10 +10,13 @@
  * So that look comes after the whole climb. Only if it shows something is the climb repeated, with
  * a look after each execution, to learn the quota.
  */
+
 import type { Aftermath, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { endingByUsage, UNATTRIBUTED } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
+import { type LineCounts, linesOfAny } from '../../../checker/contract/line-counts.ts';
 import { operatorsIn } from '../../../checker/contract/operators.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { Choices } from '../../shared/choices.ts';
@@ -42,10 +45,28 @@ const SETTINGS = [
 /** A record without a violation keeps only so much of its statement. */
 const BRIEF_CHARACTERS = 200;
 
+/**
+ * The growth of the quota in percent: if the changed lines are not known, and otherwise by the
+ * rarity of those that the statement runs. Smaller steps stop it at more of its allocations.
+ */
+const GROWTH = {
+  usual: [30, 90],
+  byRarity: [
+    [60, 160],
+    [25, 55],
+    [8, 22],
+  ],
+} as const;
+
+/** So many statements of each changed line, or of a script that was changed, run on a base too. */
+const SAMPLED_STATEMENTS = 12;
+
 export interface ScriptSite {
   readonly server: ServerAccess;
   readonly tables: ScenarioTables;
   readonly choices: Choices;
+  /** Of the statements of all scripts. */
+  readonly lineCounts: LineCounts;
   report(record: ExecutionRecord): void;
   isOver(): boolean;
 }
@@ -143,24 +164,52 @@ export class ScriptRun {
     const { counts, site } = this;
     await this.connect();
     const statement = this.describe(sql, kind === 'write');
-    const quotas = risingQuotas(site.choices);
-    const { climb, connection } = await this.climb(statement, quotas, false);
+    const { climb, connection } = await this.climb(statement);
     const last = climb.steps.at(-1) as ClimbStep;
     const aftermath = await site.server.aftermath(connection, last);
     const whole = withAftermath(last, aftermath);
     const hasEvidence = judge({ ...UNATTRIBUTED, ...aftermath }).length > 0;
-    const records = await this.completed([...climb.steps.slice(0, -1), whole], statement);
+    const sample = this.sampleOf(climb, statement);
+    const records = await this.completed(
+      [...climb.steps.slice(0, -1), { ...whole, ...sample }],
+      statement,
+    );
+    const pressured = climb.steps.filter(({ result }) => result !== 'reference');
+    const quotas = pressured.map(({ quotaBytes }) => quotaBytes);
     const mayRepeat = hasEvidence && !climb.isSessionLost && aftermath.crash === undefined;
     await this.proceed(climb, statement, whole);
     const again = mayRepeat ? await this.locate(statement, quotas) : [];
     const isLocated = again.some((record) => judge(record).length > 0);
     for (const record of [...records.slice(0, -1), ...(isLocated ? again : records.slice(-1))])
       site.report(record);
-    const pressured = climb.steps.filter(({ result }) => result !== 'reference');
     counts.executions += pressured.length;
     if (pressured.length > 0) counts.statements++;
     if (last.result === 'reference' && last.error !== undefined) counts.failing++;
     else if (statement.determined === 'nothing') counts.uncompared++;
+  }
+
+  /** Counts the changed lines of a statement, and gives it its steps if a base should run it too. */
+  private sampleOf(
+    { steps, hasSucceeded }: QuotaClimb,
+    { sql, isWrite }: ScriptStatement,
+  ): Pick<ExecutionRecord, 'scenario' | 'changedLines'> {
+    const { lineCounts } = this.site;
+    const changedLines = linesOfAny(steps);
+    lineCounts.add(changedLines);
+    const line = lineCounts.rarest(changedLines);
+    const ofScript = this.script.rank === 0 ? this.counts.statements : Infinity;
+    const earlier = line === undefined ? ofScript : lineCounts.countOf(line);
+    // BATCH commits, so it cannot be repeated on the same tables.
+    if (!hasSucceeded || earlier > SAMPLED_STATEMENTS || /^batch\b/i.test(sql)) return {};
+    const scenario = this.scenarioOf(sql, AMPLE_QUOTA_BYTES, isWrite);
+    return { scenario, ...(changedLines && { changedLines }) };
+  }
+
+  /** @param isUndone whether it needs a transaction, which is rolled back */
+  private scenarioOf(sql: string, quotaBytes: number, isUndone: boolean): Scenario {
+    const before = this.history.stepsBefore(sql);
+    const past = isUndone && before.past.length === 0 ? ['BEGIN'] : before.past;
+    return { ...before, past, sql, quotaBytes, isScript: true };
   }
 
   /** Repeats a climb, to find the execution that has left a panic or a leak behind. */
@@ -168,7 +217,7 @@ export class ScriptRun {
     statement: ScriptStatement,
     quotas: readonly number[],
   ): Promise<ExecutionRecord[]> {
-    const { climb } = await this.climb(statement, quotas, true);
+    const { climb } = await this.climb(statement, [...quotas, AMPLE_QUOTA_BYTES]);
     const records = await this.completed(climb.steps, statement);
     await this.proceed(climb, statement, climb.steps.at(-1) as ClimbStep);
     return records;
@@ -190,18 +239,22 @@ export class ScriptRun {
     };
   }
 
+  /** @param again the quotas of a climb that is repeated, with a look after each execution */
   private async climb(
     statement: ScriptStatement,
-    quotas: readonly number[],
-    isCareful: boolean,
+    again?: readonly number[],
   ): Promise<{ climb: QuotaClimb; connection: string }> {
-    const { server } = this.site;
+    const { server, choices, lineCounts } = this.site;
     const session = await this.connect();
     const connection = session.observed.id;
     const climb = new QuotaClimb(server, session, statement, async (record) =>
-      isCareful ? withAftermath(record, await server.aftermath(connection, record)) : record,
+      again ? withAftermath(record, await server.aftermath(connection, record)) : record,
     );
-    await climb.climb(quotas);
+    const growthOf = (): readonly [number, number] => {
+      const lines = linesOfAny(climb.steps);
+      return lines ? GROWTH.byRarity[lineCounts.rarityOf(lines)] : GROWTH.usual;
+    };
+    await climb.climb(again ?? risingQuotas(choices, growthOf));
     if (climb.isSessionLost) this.disconnect();
     return { climb, connection };
   }
@@ -228,11 +281,11 @@ export class ScriptRun {
       sql: sql.slice(0, BRIEF_CHARACTERS),
     });
     if (!isFlawed.includes(true)) return steps.map(brief);
-    const before = this.history.stepsBefore(sql);
+    const { settings } = this.history.stepsBefore(sql);
     const plan = await this.site.tables
       .withSession(async (session) => {
         session.expectErrors?.();
-        for (const each of before.settings) await session.digest(each, 'text', 0);
+        for (const each of settings) await session.digest(each, 'text', 0);
         return planOf(session, sql);
       })
       .catch((error: unknown) => ignoreFailure(error) ?? '');
@@ -240,15 +293,10 @@ export class ScriptRun {
       if (!isFlawed[at]) return brief(step);
       // Its script shows the right rows first, and has to undo them.
       const isUndone = isWrite && (step.result === 'different' || contents !== undefined);
-      const past = isUndone && before.past.length === 0 ? ['BEGIN'] : before.past;
       const scenario = {
-        ...before,
-        past,
-        sql,
-        quotaBytes: step.quotaBytes,
-        isScript: true,
+        ...this.scenarioOf(sql, step.quotaBytes, isUndone),
         ...(contents && { contents }),
-      } as const;
+      };
       return { ...step, plan, operators: operatorsIn(plan), scenario };
     });
   }

@@ -18,6 +18,7 @@ export interface StatementFigures
     | 'hasWriteBuffer'
     | 'sent'
     | 'accounting'
+    | 'changedLines'
   > {
   readonly enforcement: Enforcement;
   /** The quota that was in effect; 0 if there was none. */

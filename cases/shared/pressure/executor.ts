@@ -36,6 +36,8 @@ export interface PressuredStatement<Result> extends MeasuredStatement, TimeLimit
   readonly quotaSql?: readonly string[];
   /** The quota that the session gets afterwards instead; by default none. */
   readonly nextQuotaBytes?: number;
+  /** After a cancellation it runs again under another quota, which examines its session enough. */
+  readonly isRepeatedIfCancelled?: boolean;
   /** Whether an error is a correct response that has nothing to do with memory. */
   mayFailWith?(error: SqlError): boolean;
   /** Starts other work. Resolves to the function that ends it, and tells if it has hung. */
@@ -83,7 +85,9 @@ export async function executeUnderPressure<Result>(
   const isAnswered =
     result !== undefined || (thrown instanceof SqlError && response.event !== 'disconnect');
   const keepsTransaction = wasInTransaction && response.ending !== 'interrupted';
-  const next = isAnswered && (await examineSession(session, statement, keepsTransaction));
+  const isRepeated = statement.isRepeatedIfCancelled && response.ending === 'cancelled';
+  const nextStep = isRepeated ? { ...statement, quotaBytes: undefined } : statement;
+  const next = isAnswered && (await examineSession(session, nextStep, keepsTransaction));
   const { allocations, wasForced, ...figures } = await readFigures();
   const reached = response.event ?? eventOf(statement, response, tookUs, wasForced);
   const seen: ExecutionRecord = {

@@ -3,14 +3,17 @@ import { cached } from '../../../base/cached.ts';
 import type { ChangedFile, DiffLine, MarkedDiff } from '../../../reports/model/change-coverage.ts';
 
 /** Statements that run one after the other, with their first and last line. */
-interface Block {
+export interface Block {
   readonly from: number;
   readonly to: number;
+}
+
+interface CountedBlock extends Block {
   readonly hasRun: boolean;
 }
 
 /** By the import path of a file. */
-export type Profile = ReadonlyMap<string, readonly Block[]>;
+export type Profile = ReadonlyMap<string, readonly CountedBlock[]>;
 
 const BLOCK = /^(.+):(\d+)\.\d+,(\d+)\.\d+ (\d+) (\d+)$/gm;
 
@@ -19,7 +22,7 @@ const NO_CODE = /^.[\s{}(),]*(?:else\s*\{\s*)?(?:\/\/.*)?$/;
 
 /** @param text the output of `go tool covdata textfmt` */
 export function parseProfile(text: string): Profile {
-  const files = new Map<string, Block[]>();
+  const files = new Map<string, CountedBlock[]>();
   for (const [, file = '', from, to, , count] of text.matchAll(BLOCK))
     cached(files, file, () => []).push({
       from: Number(from),
@@ -49,29 +52,37 @@ export function parseDiff(diff: string): MarkedDiff[] {
 }
 
 /**
- * An added line has run if any block on it has. A deletion has run if the place where its lines
- * were has, unless added code replaces it.
+ * For each line of a diff, the blocks that execute its change. An added line belongs to the blocks
+ * on it. A deletion belongs to those around the place where its lines were, unless added code
+ * replaces it.
  */
-export function withMarks({ path, lines }: MarkedDiff, blocks: readonly Block[]): MarkedDiff {
-  const markOf = (from: number, to: number): DiffLine['mark'] => {
-    const around = blocks.filter((block) => block.from <= from && block.to >= to);
-    if (around.length === 0) return undefined;
-    return around.some(({ hasRun }) => hasRun) ? 'ran' : 'missed';
-  };
+export function blocksOfLines<B extends Block>({ lines }: MarkedDiff, blocks: readonly B[]): B[][] {
+  const around = (from: number, to: number): B[] =>
+    blocks.filter((block) => block.from <= from && block.to >= to);
   const isCode = ({ text }: DiffLine, sign: string): boolean =>
     text[0] === sign && !NO_CODE.test(text);
   const isReplaced = (at: number): boolean => {
     const end = lines.findIndex(({ text }, other) => other > at && !/^[+-]/.test(text));
     return lines.slice(at, end < 0 ? undefined : end).some((line) => isCode(line, '+'));
   };
-  const marked = lines.map((line, at) => {
+  return lines.map((line, at) => {
     const { number } = line;
-    const isDeletion = isCode(line, '-') && !isReplaced(at);
-    const ofPlace = (): DiffLine['mark'] => markOf(number - 1, number) ?? markOf(number, number);
-    const mark = isCode(line, '+') ? markOf(number, number) : isDeletion ? ofPlace() : undefined;
-    return mark ? { ...line, mark } : line;
+    if (isCode(line, '+')) return around(number, number);
+    if (!isCode(line, '-') || isReplaced(at)) return [];
+    const enclosing = around(number - 1, number);
+    return enclosing.length > 0 ? enclosing : around(number, number);
   });
-  return { path, lines: marked };
+}
+
+/** A changed line has run if any of its blocks has. */
+export function withMarks(diff: MarkedDiff, blocks: readonly CountedBlock[]): MarkedDiff {
+  const ofLines = blocksOfLines(diff, blocks);
+  const lines = diff.lines.map((line, at): DiffLine => {
+    const own = ofLines[at] ?? [];
+    if (own.length === 0) return line;
+    return { ...line, mark: own.some(({ hasRun }) => hasRun) ? 'ran' : 'missed' };
+  });
+  return { path: diff.path, lines };
 }
 
 export function summaryOf({ path, lines }: MarkedDiff, isInstrumented: boolean): ChangedFile {

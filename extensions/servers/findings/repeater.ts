@@ -12,7 +12,6 @@ import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { hasGlobalQuota, isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
-import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { Repro } from '../../../reports/bug-report/repro-steps.ts';
 import type { ServerOptions } from '../../../runner/settings/options.ts';
 import { assertHasQuota } from '../connect/server-info.ts';
@@ -245,11 +244,6 @@ export class FindingRepeater {
     if (record === undefined || this.control.stopping()) return undefined;
     this.addDamage(record);
     return record;
-  }
-
-  /** The output of EXPLAIN ANALYZE without pressure; undefined if the statement has none. */
-  analyzedPlan(scenario: Scenario): Promise<QueryResult | undefined> {
-    return this.runner.analyzedPlan(scenario).catch(ignoreFailure);
   }
 
   nowUs(): number {

@@ -34,7 +34,7 @@ import {
 } from '../../../cases/shared/pressure/session-quota.ts';
 import { failureText, ignoreFailure } from '../../../cases/shared/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
-import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { asReference } from '../../../checker/contract/scenario-sql.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
@@ -119,12 +119,6 @@ export class ScriptRunner {
     };
   }
 
-  async analyzedPlan(scenario: Scenario): Promise<QueryResult | undefined> {
-    const { scenarios } = this;
-    const explained = await scenarios.explain(scenario);
-    return (await scenarios.analyze(await scenarios.reference(explained, REFERENCE_LIMIT_US))).plan;
-  }
-
   /** The names of the columns that the statement returns. */
   async columnsOf({ scenario }: Repro): Promise<readonly string[]> {
     const { tables } = this;
@@ -187,7 +181,8 @@ export class ScriptRunner {
     const result = outcome?.result;
     if (result === undefined)
       return after ? { contents: areEqual(after, before) ? 'unchanged' : 'changed' } : {};
-    if (expected === undefined) return {};
+    // The times in a plan differ in every execution.
+    if (expected === undefined || scenario.sql.startsWith('EXPLAIN ')) return {};
     const agrees = (other?: ResultDigest): boolean => areEqual(other, expected, scenario.isOrdered);
     const counts = { rows: result.rows, referenceRows: expected.rows };
     if (agrees(result) && areEqual(after, right)) return { ...counts, result: 'same' };

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { Guard } from './guard.ts';
+import type { LiveCounters } from './live-counters.ts';
 import { createWorkFolder } from './orphans.ts';
 
 /**
@@ -10,6 +11,8 @@ import { createWorkFolder } from './orphans.ts';
 export class CoverageFolder {
   /** The processes that were started with it. */
   launches = 0;
+  /** Reads the counters of the changed lines while those processes run. */
+  live: LiveCounters | undefined = undefined;
   readonly path = createWorkFolder();
   private readonly guard = new Guard(this.path).unref();
 

@@ -49,6 +49,8 @@ export interface ScriptWork {
   readonly untilUs: number;
   nowUs(): number;
   stopping(): boolean;
+  /** Whether the defect of a confirmed regression explains a finding too. */
+  isExplained?(finding: ContractFinding): boolean;
   /** Is told each finding once no other script can change its label. */
   labelled(finding: LabelledFinding): void;
 }
@@ -139,7 +141,8 @@ class ScriptTest {
     if (typeof baselines.base === 'string')
       return this.onBuildAlone(baselines.build, baselines.base);
     const fromUs = work.nowUs();
-    let restartAfter = FAILURES_BEFORE_RESTART;
+    // Restarts take most of the time, and this finding cannot become a regression of its own.
+    let restartAfter = work.isExplained?.(this.finding) ? Infinity : FAILURES_BEFORE_RESTART;
     while (decisionOf(rates, scripts) === undefined && !work.stopping()) {
       const side = nextSide(rates);
       const spentUs = work.nowUs() - fromUs;

@@ -11,7 +11,11 @@ import { withKnownDefect } from '../../../checker/contract/known-defects.ts';
 import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import type { ComparedBuilds } from '../../../reports/model/base-comparison.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
-import { type CoverageFacts, describeLabel } from '../../../reports/wording/base-answer.ts';
+import {
+  type ComparisonFacts,
+  type CoverageFacts,
+  describeLabel,
+} from '../../../reports/wording/base-answer.ts';
 import { harmsData } from '../../../rules/harm.ts';
 import type { Label } from '../../../rules/label.ts';
 import type { Violation } from '../../../rules/violation.ts';
@@ -23,18 +27,22 @@ import { entryOf } from '../../../runner/signatures/entry.ts';
 import { coverageOfChange } from '../change/change-coverage.ts';
 import type { CoverageFolder } from '../process/coverage-folder.ts';
 import { Announcer } from './announcer.ts';
-import { type LabelledFinding, labelByScripts } from './by-script.ts';
+import { type LabelledFinding, labelByScripts, type ScriptWork } from './by-script.ts';
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
 import { isolatingStatements } from './isolating-statements.ts';
 import { labelledResult } from './labelled-result.ts';
-import { withOneDegradationPerOperator } from './related-degradations.ts';
+import { withOneFindingPerDefect } from './one-finding-per-defect.ts';
 import { repeatRun, violationsIn } from './repeat-run.ts';
-import type { SearchSamples } from './samples.ts';
+import { explains, groupByDefect, type NeedsOf } from './same-defect.ts';
+import type { SampledStatement, SearchSamples } from './samples.ts';
 import { type Sides, usingPairs } from './sides.ts';
 
-/** The comparison takes as long as the workload. This part of it looks for degradations. */
-const DEGRADATION_SHARE = 0.4;
+/**
+ * The comparison takes as long as the workload. It looks for degradations until the rest of that
+ * time is needed for the labels: at least and at most these shares, and so much for each finding.
+ */
+const FOR_LABELS = { leastShare: 0.2, mostShare: 0.6, eachUs: 25 * SECOND_US };
 
 /** A finding in so many statements is repeated by its seed if none of its scripts shows it. */
 const MANY_STATEMENTS = 4;
@@ -49,6 +57,7 @@ interface ComparedInput extends Pick<PhasesInput, 'server' | 'version'> {
   readonly builds: ComparedBuilds;
   readonly jobs: number;
   readonly coverage: CoverageFolder | undefined;
+  readonly whyNoAim: string | undefined;
 }
 
 export function comparerOf(input: ComparedInput, samples: SearchSamples): CompareWithBase {
@@ -60,7 +69,7 @@ class Comparison {
   private readonly findings: Map<string, ContractFinding>;
   private readonly violations: readonly Violation[];
   private readonly workloadUs: number;
-  private statements = 0;
+  private compared: readonly SampledStatement[] = [];
   private coveredLaunches = 0;
   private covered: CoverageFacts = {};
   /** The labels so far of what is not decided, which stand if the time ends. */
@@ -144,15 +153,52 @@ class Comparison {
   }
 
   private labelled(incomplete?: string): PhasesResult {
-    const { labels, statements } = this;
     const facts = {
       ...this.input.builds,
       ...this.covered,
-      statements,
+      ...this.aimFacts(),
+      statements: this.compared.length,
       ...(incomplete && { incomplete }),
     };
-    const findings = [...this.findings.values()];
-    return labelledResult(this.result, { ...facts, labels, findings }, this.input);
+    const all = { labels: this.labels, findings: [...this.findings.values()] };
+    const labelled = withOneFindingPerDefect(all, this.needsOf);
+    return labelledResult(this.result, { ...facts, ...labelled }, this.input);
+  }
+
+  private aimFacts(): Pick<ComparisonFacts, 'aim' | 'whyNoAim'> {
+    const { compared, input } = this;
+    const known = [...this.samples.healthyStatements, ...compared.filter(({ isFixed }) => isFixed)];
+    const reaching = (some: readonly SampledStatement[]): number =>
+      some.filter(({ changedLines = [] }) => changedLines.length > 0).length;
+    if (known.some(({ changedLines }) => changedLines !== undefined))
+      return { aim: { reaching: reaching(known), compared: reaching(compared) } };
+    const isUnread = input.coverage?.live !== undefined && known.length > 0;
+    const whyNoAim = isUnread ? "the server's counters could not be read" : input.whyNoAim;
+    return whyNoAim ? { whyNoAim } : {};
+  }
+
+  private readonly needsOf: NeedsOf = (finding) => this.samples.needsOf(finding);
+
+  private isExplained(finding: ContractFinding): boolean {
+    return [...this.findings.values()].some(
+      (one) =>
+        this.labels.get(one.name)?.name === 'regression' && explains(one, finding, this.needsOf),
+    );
+  }
+
+  /**
+   * Each finding with its scripts, those that need rare changed lines first. The candidates for one
+   * degradation are scripts of one finding, of which the first that is confirmed stays.
+   */
+  private scriptsOf(findings: readonly ContractFinding[]): ContractFinding[][] {
+    const { samples, needsOf } = this;
+    const groups = [
+      ...findings.filter((one) => !isDegradation(one)).map((one) => [one] as const),
+      ...groupByDefect(findings.filter(isDegradation), needsOf),
+    ];
+    return groups
+      .sort(([a], [b]) => Number(needsOf(b).isRare) - Number(needsOf(a).isRare))
+      .map((group) => [...group, ...group.flatMap((one) => samples.furtherScripts(one))]);
   }
 
   private async repeatScripts(): Promise<void> {
@@ -173,14 +219,20 @@ class Comparison {
       request.options,
       { ...request, coverage: this.input.coverage },
       async (pairs) => {
-        const untilUs = clock.untilUs - (1 - DEGRADATION_SHARE) * timeUs;
-        const added = await this.searchBoth(pairs, { ...clock, untilUs });
-        const all = withOneDegradationPerOperator(
-          [...due, ...added].map((one) => [one, ...samples.furtherScripts(one)]),
-        );
+        const leftUs = (candidates: number): number => {
+          const { leastShare, mostShare, eachUs } = FOR_LABELS;
+          const neededUs = leastShare * timeUs + ((due.length + candidates) * eachUs) / count;
+          return clock.untilUs - nowUs() - Math.min(neededUs, mostShare * timeUs);
+        };
+        const all = this.scriptsOf([...due, ...(await this.searchBoth(pairs, leftUs))]);
         if (all.length > 0)
           request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
-        const work = { ...clock, pairs, labelled: (one: LabelledFinding) => this.take(one) };
+        const work: ScriptWork = {
+          ...clock,
+          pairs,
+          isExplained: (one) => this.isExplained(one),
+          labelled: (one) => this.take(one),
+        };
         for (const begun of await labelByScripts(all, work)) {
           if (begun.label.name === 'regression') this.take(begun);
           else this.open.set(begun.name, begun.label);
@@ -192,25 +244,26 @@ class Comparison {
   /** Resolves to the findings that the run did not have. */
   private async searchBoth(
     pairs: readonly Sides[],
-    clock: { readonly untilUs: number; nowUs(): number; stopping(): boolean },
+    leftUs: (candidates: number) => number,
   ): Promise<ContractFinding[]> {
     const { request, samples, result } = this;
     const { expectedFindings } = request.options;
     const { build, base } = this.input.builds;
     const checker = new ContractChecker({ expectedFindings, version: this.input.version });
-    this.statements = await findDegradations(samples.healthyStatements, {
-      ...clock,
+    this.compared = await findDegradations(samples.healthyStatements, {
       pairs,
-      first: this.hasFullSearch ? isolatingStatements(build.version, base.version) : [],
+      leftUs: () => leftUs(checker.findings().filter(({ isExpected }) => !isExpected).length),
+      stopping: () => request.stopping(),
+      fixed: this.hasFullSearch ? isolatingStatements(build.version, base.version) : [],
       found: (record) => samples.add(record, checker.add(record, result.simulatedUs)),
     });
     const added = checker.findings().filter(({ name }) => !this.findings.has(name));
     // A degradation is only a candidate so far, but any other violation has been seen.
     for (const finding of added)
       if (!isDegradation(finding)) this.findings.set(finding.name, finding);
-    if (this.statements > 0)
+    if (this.compared.length > 0)
       this.announcer.announce(
-        `compared ${counted(this.statements, 'statement')} under falling quotas`,
+        `compared ${counted(this.compared.length, 'statement')} under falling quotas`,
       );
     await this.announcer.flush();
     return added.filter(({ isExpected }) => !isExpected);

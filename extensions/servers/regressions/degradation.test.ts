@@ -15,40 +15,34 @@ interface Model {
   readonly least: number;
   /** That of a transaction, which counts against the quota but not in the statement's peak. */
   readonly buffer?: number;
+  /** What each earlier execution leaves in its session. */
+  readonly kept?: number;
+  /** Its peak before a cancellation, as a multiple of its quota. */
+  readonly overshoot?: number;
+  /** Its time if it gets a KILL. */
+  readonly killSeconds?: number;
 }
 
 const HEALTHY: Model = { sort: 14, reader: 2, least: 2 };
 
-function serverOf({ sort, reader, least, buffer = 0 }: Model): QuotaRepeater {
+function serverOf(model: Model): QuotaRepeater {
+  const { sort, reader, least, buffer = 0, kept = 0, overshoot = 1, killSeconds = 0.06 } = model;
   const needBytes = (sort + reader) * MIB;
+  const tookUs = 200_000;
   return {
-    baselineOf: async (repro) => ({
-      ...repro,
-      plan: '',
-      operators: OPERATORS,
-      needBytes,
-      tookUs: 1,
-    }),
+    baselineOf: async (repro) => ({ ...repro, plan: 'a', operators: OPERATORS, needBytes, tookUs }),
     async executeOnce({ scenario }) {
-      const { sql, quotaBytes } = scenario;
-      const degraded = quotaBytes >= least * MIB ? 'spilled' : 'cancelled';
-      return {
-        sql,
-        quotaBytes,
-        scenario,
-        ending: quotaBytes >= needBytes + buffer * MIB ? 'completed' : degraded,
-      };
+      const { sql, quotaBytes, executions = 1, event } = scenario;
+      const record = { sql, quotaBytes, scenario };
+      if (event) return { ...record, event, ending: 'interrupted', seconds: killSeconds };
+      const roomBytes = quotaBytes - (buffer + (executions - 1) * kept) * MIB;
+      const operatorBytes = { Sort: sort * MIB, TableReader: reader * MIB };
+      const analyzed = sql.startsWith('EXPLAIN ANALYZE') && { accounting: { operatorBytes } };
+      if (roomBytes >= needBytes)
+        return { ...record, ...analyzed, ending: 'completed', memoryBytes: needBytes };
+      if (roomBytes >= least * MIB) return { ...record, ending: 'spilled' };
+      return { ...record, ending: 'cancelled', memoryBytes: quotaBytes * overshoot };
     },
-    analyzedPlan: async () => ({
-      columns: ['id', 'memory'],
-      rows: [
-        ['Sort_4', `${sort} MB`],
-        ['└─TableReader_8', `${reader * 1024} KB`],
-      ],
-      affectedRows: 0,
-      lastInsertId: 0,
-      warnings: 0,
-    }),
   };
 }
 
@@ -61,13 +55,12 @@ async function differences(build: Partial<Model>, base: Partial<Model> = {}): Pr
   };
   const compared = await findDegradations([{ scenario, operators: OPERATORS }], {
     pairs: [sides, sides],
-    first: [],
-    untilUs: 1,
-    nowUs: () => 0,
+    fixed: [],
+    leftUs: () => 1,
     stopping: () => false,
     found: (record) => found.push(record),
   });
-  expect(compared).toBe(1);
+  expect(compared).toHaveLength(1);
   return found.flatMap((record) =>
     judge(record).map((one) => `${signatureOf(one)}; ${one.observed}`),
   );
@@ -86,13 +79,44 @@ test('a lost spill is named with its operator and the quota of the base', async 
 });
 
 test('memory that is counted twice is blamed on the operator that holds it', async () => {
-  const [found] = await differences({ reader: 6, least: 6 });
-  expect(found).toMatch(/^excess memory: needs a larger quota than the base in TableReader;/);
+  // The peak of the whole statement grows by only an eighth.
+  expect(await differences({ reader: 4 })).toEqual([
+    'excess memory: tracks more memory than the base in TableReader; TableReader tracked 4.0 MiB; on the base at most 2.0 MiB',
+  ]);
 });
 
-test('a statement whose memory is no longer tracked escapes its quota', async () => {
+test('so is memory that is no longer tracked', async () => {
   const [found] = await differences({ sort: 0 });
-  expect(found).toMatch(/^excess memory: escapes the quota that stops the base in Sort;/);
+  expect(found).toMatch(/^excess memory: tracks less memory than the base in Sort;/);
+});
+
+test('on a tiny table, lost tracking counts, and added tracking does not', async () => {
+  const [small, large] = [0.001, 0.004].map((sort) => ({ sort, reader: 0, least: 1 }));
+  expect(await differences(large as Model, small)).toEqual([]);
+  const [found] = await differences(small as Model, large);
+  expect(found).toMatch(/^excess memory: tracks less memory than the base in Sort;/);
+});
+
+test('a write whose buffer is no longer tracked escapes its quota', async () => {
+  const write = { sort: 0, reader: 1, least: Number.POSITIVE_INFINITY };
+  const [found] = await differences(write, { ...write, buffer: 11 });
+  expect(found).toMatch(/^excess memory: escapes the quota that stops the base/);
+});
+
+test('a statement that stops later is found by its peak, or by its time', async () => {
+  expect(await differences({ overshoot: 1.5, killSeconds: 0.1 })).toEqual([]);
+  const [byPeak] = await differences({ overshoot: 3 });
+  expect(byPeak).toMatch(
+    /^excess memory: tracks more memory than the base before it stops in Sort;/,
+  );
+  expect(await differences({ killSeconds: 0.2 })).toEqual([
+    'hang: stops later than on the base in Sort; the statement stopped after 200 ms; on the base at most 60 ms',
+  ]);
+});
+
+test('memory that earlier executions of its session have kept is found', async () => {
+  const [found] = await differences({ kept: 4 });
+  expect(found).toMatch(/larger quota than the base in Sort; execution 4 in one session spilled/);
 });
 
 test.each([1.4, 1.5, 2, 3])('a write that needs %d times the quota is found', async (factor) => {
@@ -104,9 +128,9 @@ test.each([1.4, 1.5, 2, 3])('a write that needs %d times the quota is found', as
   expect(found).toMatch(/^excess memory: needs a larger quota than the base/);
 });
 
-test('a build that keeps the rows which its base streams needs a larger quota', async () => {
+test('a build that keeps the rows which its base streams tracks more', async () => {
   const streaming = { sort: 0, reader: 0.01, least: Number.POSITIVE_INFINITY };
   expect(await differences(streaming, streaming)).toEqual([]);
   const [found] = await differences({ ...streaming, reader: 2 }, streaming);
-  expect(found).toMatch(/^excess memory: needs a larger quota than the base in TableReader;/);
+  expect(found).toMatch(/^excess memory: tracks more memory than the base in TableReader;/);
 });

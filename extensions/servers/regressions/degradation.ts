@@ -3,10 +3,10 @@
  * `by-script.ts` then decides with new executions, and what it does not confirm is dropped.
  */
 
-import { groupBy } from '../../../base/group-by.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { suspectsAmong } from '../../../checker/contract/operators.ts';
+import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { ComparisonOrder } from './comparison-order.ts';
 import { type LadderWork, QuotaLadder, type QuotaRepeater } from './quota-ladder.ts';
 import type { SampledStatement } from './samples.ts';
 import { allEnded, onBoth, type Sides } from './sides.ts';
@@ -16,66 +16,58 @@ const BASELINE_US = 10 * SECOND_US;
 
 export interface DegradationWork extends Omit<LadderWork, 'sides'> {
   readonly pairs: readonly Sides<QuotaRepeater>[];
-  /** These are compared before the statements of the search, while the time lasts. */
-  readonly first: readonly Scenario[];
-  readonly untilUs: number;
-  nowUs(): number;
+  /** Statements that the search has not run. */
+  readonly fixed: readonly Scenario[];
+  /** The time that remains for it. */
+  leftUs(): number;
 }
 
-interface PairWork extends Omit<DegradationWork, 'pairs' | 'first'>, LadderWork {
-  /** How often all pairs together have compared each set of operators. */
-  readonly uses: Map<string, number>;
-}
-
-/** Resolves to the number of statements that it has compared. */
+/** Resolves to the statements that it has compared. */
 export async function findDegradations(
-  statements: readonly SampledStatement[],
-  { pairs, first, ...shared }: DegradationWork,
-): Promise<number> {
-  const uses = new Map<string, number>();
-  const due = [...first];
-  const compareOn = async (sides: Sides<QuotaRepeater>, pair: number): Promise<number> => {
-    const work = { ...shared, sides, uses };
-    let compared = 0;
-    while (due.length > 0 && work.nowUs() < work.untilUs && !work.stopping())
-      if (await compareStatement(due.shift() as Scenario, work)) compared++;
-    const own = statements.filter((_, at) => at % pairs.length === pair);
-    return compared + (await compareStatements(own, work));
-  };
-  return (await allEnded(pairs.map(compareOn))).reduce((sum, count) => sum + count);
-}
-
-async function compareStatements(
-  statements: readonly SampledStatement[],
-  work: PairWork,
-): Promise<number> {
-  const byTables = [...groupBy(statements, ({ scenario }) => scenario.setup.join()).values()];
-  let left = statements.length;
-  let compared = 0;
-  for (const group of byTables) {
-    const untilUs = work.nowUs() + ((work.untilUs - work.nowUs()) * group.length) / left;
-    left -= group.length;
-    const open: SampledStatement[] = [...group];
-    while (open.length > 0 && work.nowUs() < untilUs && !work.stopping()) {
-      const { scenario } = takeNewest(open, work.uses);
-      if (await compareStatement(scenario, work)) compared++;
+  sampled: readonly SampledStatement[],
+  { pairs, fixed, leftUs, ...shared }: DegradationWork,
+): Promise<SampledStatement[]> {
+  const isOver = (): boolean => leftUs() <= 0 || shared.stopping();
+  const isAimed = sampled.some(({ changedLines }) => changedLines !== undefined);
+  const statements = [...sampled];
+  const due = [...fixed];
+  await allEnded(
+    pairs.map(async ({ build }) => {
+      for (let next = due.shift(); next !== undefined && !isOver(); next = due.shift())
+        statements.push(isAimed ? await withChangedLines(next, build) : asFixed(next));
+    }),
+  );
+  const order = new ComparisonOrder(statements);
+  const compared: SampledStatement[] = [];
+  const compareOn = async (sides: Sides<QuotaRepeater>): Promise<void> => {
+    for (let next = order.next(); next !== undefined && !isOver(); next = order.next(next)) {
+      const statement = next;
+      const found: LadderWork['found'] = (record) => {
+        order.found(statement);
+        shared.found(record);
+      };
+      if (await compareStatement(statement.scenario, { ...shared, sides, found }))
+        compared.push(statement);
     }
-  }
+  };
+  await allEnded(pairs.map(compareOn));
   return compared;
 }
 
-/** Takes the statement whose operators were compared least, and of those the simplest. */
-function takeNewest(open: SampledStatement[], uses: Map<string, number>): SampledStatement {
-  const keyOf = ({ operators, scenario }: SampledStatement): string =>
-    `${suspectsAmong(operators)} ${scenario.protocol}`;
-  const usesOf = (one: SampledStatement): number => uses.get(keyOf(one)) ?? 0;
-  open.sort((a, b) => usesOf(a) - usesOf(b) || a.operators.length - b.operators.length);
-  const next = open.shift() as SampledStatement;
-  uses.set(keyOf(next), usesOf(next) + 1);
-  return next;
+function asFixed(scenario: Scenario): SampledStatement {
+  return { scenario, operators: [], isFixed: true };
 }
 
-async function compareStatement(scenario: Scenario, work: PairWork): Promise<boolean> {
+async function withChangedLines(
+  scenario: Scenario,
+  build: QuotaRepeater,
+): Promise<SampledStatement> {
+  const unknown = { plan: '', operators: [], needBytes: AMPLE_QUOTA_BYTES, tookUs: 0 };
+  const { changedLines = [] } = (await build.executeOnce({ ...unknown, scenario })) ?? {};
+  return { ...asFixed(scenario), changedLines };
+}
+
+async function compareStatement(scenario: Scenario, work: LadderWork): Promise<boolean> {
   const { build, base } = await onBoth((side) =>
     work.sides[side].baselineOf({ scenario }, BASELINE_US),
   );

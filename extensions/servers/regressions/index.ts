@@ -6,7 +6,8 @@
  *
  * `compare.ts` takes these steps, and `labelled-result.ts` applies their labels to the verdict.
  * `sides.ts` starts the two builds, and `evidence.ts` has the statistical test. `other-quotas.ts`
- * recognises a defect of the base that has only moved to another quota.
+ * recognises a defect of the base that has only moved to another quota. `same-defect.ts` decides
+ * which regressions are one finding.
  */
 
 export { comparerOf } from './compare.ts';

@@ -1,7 +1,7 @@
 /**
- * Statements in which one structure holds nearly all the memory. Every comparison begins with them.
- * In a generated statement the rows of a reader often outweigh a hash table or a write buffer, so
- * counting that twice, or not at all, changes its quota too little to be seen.
+ * Statements for what neither the peak of a generated statement nor its operators show: a structure
+ * that is a small part of its operator's memory, an operator that is opened again, and one that no
+ * plan has.
  */
 import { hasFeature } from '../../../base/releases.ts';
 import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
@@ -27,25 +27,13 @@ const SETTINGS = [
 const JOINED = 'FROM source a JOIN source b ON a.k = b.id';
 const GROUPED = 'SELECT /*+ HASH_AGG() */';
 const CORRELATED = 'a.id < 512 AND a.k > o.d';
-const MATERIALIZED = 'WITH w AS (SELECT * FROM source)';
 
 /** A statement, and the variables that choose the implementation of its operator. */
 type Isolating = readonly [sql: string, ...variables: string[]];
 
+/** Hash tables, row pointers and the states of aggregate functions, beside few other bytes. */
 const QUERIES: readonly Isolating[] = [
   [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`],
-  [`SELECT /*+ HASH_JOIN(a, b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`],
-  [
-    `SELECT /*+ INL_JOIN(b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
-    'tidb_index_join_batch_size = 1024',
-  ],
-  [
-    `SELECT /*+ INL_HASH_JOIN(b) */ MAX(CONCAT(a.s, b.s)) ${JOINED}`,
-    'tidb_index_join_batch_size = 1024',
-  ],
-  [
-    'SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) FROM digit a LEFT JOIN (SELECT id DIV 99999 AS d, s FROM source) b ON a.d = b.d',
-  ],
   [`SELECT MAX(n) FROM (${GROUPED} COUNT(*) AS n FROM source GROUP BY k DIV 1) q`],
   [
     `SELECT MAX(n) FROM (${GROUPED} COUNT(*) AS n FROM source GROUP BY k DIV 1) q`,
@@ -57,26 +45,12 @@ const QUERIES: readonly Isolating[] = [
     'SELECT /*+ STREAM_AGG() */ LENGTH(GROUP_CONCAT(s ORDER BY k)) FROM source',
     'group_concat_max_len = 1073741824',
   ],
+  ['SELECT /*+ STREAM_AGG() */ GROUP_CONCAT(s), COUNT(DISTINCT s) FROM source GROUP BY id'],
+  [`${GROUPED} JSON_LENGTH(JSON_ARRAYAGG(s)), JSON_LENGTH(JSON_OBJECTAGG(id, s)) FROM source`],
   ['SELECT id FROM source ORDER BY k DIV 1'],
-  ['SELECT id FROM source ORDER BY s'],
-  ['SELECT id FROM source ORDER BY TO_BASE64(s) LIMIT 8000'],
-  [`${MATERIALIZED} SELECT MAX(s) FROM w UNION ALL SELECT MIN(s) FROM w`],
   [
     'WITH RECURSIVE r AS (SELECT id FROM source UNION SELECT id + 16384 FROM r WHERE id < 16384) SELECT COUNT(*) FROM r',
   ],
-  [`${GROUPED} JSON_LENGTH(JSON_ARRAYAGG(s)), JSON_LENGTH(JSON_OBJECTAGG(id, s)) FROM source`],
-  ['SELECT /*+ USE_INDEX(source, k) */ s FROM source ORDER BY k'],
-  ['SELECT /*+ USE_INDEX_MERGE(source, PRIMARY, k) */ s FROM source WHERE id < 9000 OR k < 9000'],
-];
-
-/** These release each batch of rows before the next, so they need less than their input. */
-const STREAMING: readonly Isolating[] = [
-  ['SELECT MAX(TO_BASE64(s)) FROM source'],
-  ["SELECT TO_BASE64(s) FROM source WHERE TO_BASE64(s) > ''"],
-  ['SELECT /*+ STREAM_AGG() */ GROUP_CONCAT(s), COUNT(DISTINCT s) FROM source GROUP BY id'],
-  ['SELECT MAX(s) OVER (PARTITION BY id) FROM source'],
-  ['SELECT id FROM source ORDER BY TO_BASE64(s) LIMIT 10'],
-  ['SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) FROM source a JOIN source b ON a.id = b.id'],
 ];
 
 /** An Apply opens its inner side for each outer row, which must release its memory each time. */
@@ -97,6 +71,7 @@ const CLOSED: readonly Isolating[] = [
 
 const COPY = 'INTO target SELECT * FROM source WHERE id < 8192';
 
+/** Here the buffer of the transaction, which is in no peak, decides the quota. */
 const WRITES: readonly Isolating[] = [
   [`INSERT ${COPY}`],
   [`INSERT IGNORE ${COPY}`],
@@ -122,7 +97,7 @@ function withEachJoin(query: Isolating): Isolating[] {
 
 /** @param versions those of both builds, undefined for master */
 export function isolatingStatements(...versions: readonly (string | undefined)[]): Scenario[] {
-  const queries = [...QUERIES, ...STREAMING, ...REOPENED, ...CLOSED];
+  const queries = [...QUERIES, ...REOPENED, ...CLOSED];
   const hasTwoJoins = versions.every((version) => hasFeature(version, 'tidb_hash_join_version'));
   return [
     ...(hasTwoJoins ? queries.flatMap(withEachJoin) : queries).map((one) => scenarioOf(one, [])),

@@ -53,7 +53,10 @@ export function labelledResult(
   return {
     ...result,
     checks: incomplete === undefined ? checks : leftOpen(checks, incomplete),
-    contract: result.contract && { ...result.contract, findings },
+    contract: result.contract && {
+      ...result.contract,
+      findings: findings.filter(({ label }) => label?.partOf === undefined),
+    },
     unexpected: isInvalid ? unexpected.filter((entry) => !isAccepted(entry)) : [],
     base,
   };

@@ -1,22 +1,33 @@
-/** Executes one statement on both builds under falling quotas, until their outcomes differ. */
-import { changeBetween, quotaOutcomeOf } from '../../../checker/contract/degradation.ts';
+/**
+ * Executes one statement on both builds until they differ: with ample memory, under falling quotas,
+ * several times in one session, and with a KILL. It compares how each execution ends, and if they
+ * end alike, their figures (`figure-differences.ts`).
+ */
+import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
+import {
+  changeBetween,
+  comparableOutcomeOf,
+  quotaOutcomeOf,
+} from '../../../checker/contract/degradation.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
+import { linesOfAny } from '../../../checker/contract/line-counts.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
-import type { BaseOutcome, QuotaOutcome } from '../../../checker/contract/scenario.ts';
-import type { QueryResult } from '../../../cluster/shared/session.ts';
+import type { BaseOutcome, QuotaOutcome, Scenario } from '../../../checker/contract/scenario.ts';
+import { isWrite } from '../../../reports/bug-report/repro-steps.ts';
 import type { FindingRepeater } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
+import { differingFigure } from './figure-differences.ts';
 import { onBoth, type Sides } from './sides.ts';
-
-/** The units of `FormatBytes` in TiDB's `util/memory`. */
-const UNITS = ['Bytes', 'KB', 'MB', 'GB'];
 
 /** The builds must differ under two quotas that are this far apart. */
 const MARGIN = 1.25;
 
-/** Below this, one chunk of rows or the session itself decides whether a statement fits. */
+/** Nobody sets a smaller quota, so a build may end worse under one. It still must not escape it. */
 const LEAST_QUOTA_BYTES = 128 * 1024;
+
+/** This stops a statement at its first allocations. */
+const TINY_QUOTA_BYTES = 128;
 
 /** A statement gets at most so many quotas, each half of the one before. */
 const HALVINGS = 6;
@@ -24,7 +35,15 @@ const HALVINGS = 6;
 /** The need of the base is measured to within this factor. */
 const PRECISION = 1.1;
 
-export type QuotaRepeater = Pick<FindingRepeater, 'baselineOf' | 'executeOnce' | 'analyzedPlan'>;
+/** A figure must differ in so many executions on each build. */
+const MEASUREMENTS = 4;
+
+const EXECUTIONS_IN_SESSION = 4;
+
+/** A quicker statement ends too soon for a KILL to show a difference. */
+const LEAST_KILLED_US = 100_000;
+
+export type QuotaRepeater = Pick<FindingRepeater, 'baselineOf' | 'executeOnce'>;
 
 export interface LadderWork {
   readonly sides: Sides<QuotaRepeater>;
@@ -33,9 +52,14 @@ export interface LadderWork {
   found(record: ExecutionRecord): void;
 }
 
+/** The changes to a statement's scenario for one execution. */
+type Step = Partial<Scenario> & Pick<Scenario, 'quotaBytes'>;
+
 export class QuotaLadder {
-  private isBroken = false;
-  private readonly spilledBy = new Set<string>();
+  /** After a violation, each further hang or leak would cost seconds, and show nothing new. */
+  private hasEnded = false;
+  private isCompared = false;
+  private readonly onBuild: ExecutionRecord[] = [];
 
   constructor(
     private readonly baselines: Sides<Baseline>,
@@ -44,163 +68,190 @@ export class QuotaLadder {
 
   /** Resolves to whether the builds could be compared under any quota. */
   async descend(): Promise<boolean> {
+    await this.compare(this.withAmpleMemory());
     const fitsBytes = await this.leastQuotaInMemory();
-    if (fitsBytes === undefined) return false;
+    if (fitsBytes === undefined) return this.isCompared;
     // These two quotas show the smallest differences that count.
-    const [aboveBytes, belowBytes] = [fitsBytes * MARGIN, fitsBytes / PRECISION / MARGIN];
-    const halvings = Array.from({ length: HALVINGS }, (_, step) => belowBytes / 2 ** step);
-    const quotas = [aboveBytes, ...halvings].filter((bytes) => bytes >= LEAST_QUOTA_BYTES);
-    let isCompared = false;
-    for (const bytes of quotas) {
-      const { build, base } = await onBoth((side) => this.outcome(side, bytes));
-      if (build === undefined || base === undefined) break;
-      isCompared = true;
-      const change = changeBetween(build, base);
-      if (change !== undefined && (await this.nominate(bytes, change))) break;
-      if (build === 'cancelled' && base === 'cancelled') break;
-    }
-    return isCompared;
+    const aboveBytes = Math.max(fitsBytes * MARGIN, LEAST_QUOTA_BYTES);
+    const belowBytes = fitsBytes / PRECISION / MARGIN;
+    await this.compare({ quotaBytes: aboveBytes });
+    let quotaBytes = belowBytes;
+    for (let step = 0; step < HALVINGS; step++, quotaBytes /= 2)
+      if ((await this.compare({ quotaBytes })) !== 'spilled') break;
+    if (quotaBytes > LEAST_QUOTA_BYTES) await this.compare({ quotaBytes: quotaBytes / 8 });
+    await this.compare({ quotaBytes: TINY_QUOTA_BYTES });
+    // What follows only repeats these executions, so it would not reach the change either.
+    if (linesOfAny(this.onBuild)?.length === 0) return this.isCompared;
+    await this.compare(this.repeated(aboveBytes));
+    await this.compare(this.repeated(belowBytes));
+    const { tookUs } = this.baselines.base;
+    const eventAt = Math.round(tookUs / 4000);
+    if (tookUs >= LEAST_KILLED_US)
+      await this.compare({ quotaBytes: AMPLE_QUOTA_BYTES, event: 'KILL', eventAt });
+    return this.isCompared;
+  }
+
+  /** EXPLAIN ANALYZE shows the memory of each operator, but cannot show that of a protocol. */
+  private withAmpleMemory(): Step {
+    const { plan, scenario } = this.baselines.base;
+    const isAnalyzed = plan !== '' && (scenario.protocol ?? 'text') === 'text';
+    const sql = isAnalyzed ? `EXPLAIN ANALYZE ${scenario.sql}` : scenario.sql;
+    return { sql, quotaBytes: AMPLE_QUOTA_BYTES };
+  }
+
+  /** A write would see its own rows, so it follows a transaction in which it was rolled back. */
+  private repeated(quotaBytes: number): Step {
+    const { scenario } = this.baselines.base;
+    const { past, sql } = scenario;
+    if (past.length > 0 && (isWrite(scenario) || scenario.isScript))
+      return { quotaBytes, past: [...past, sql, 'ROLLBACK', ...past] };
+    return { quotaBytes, executions: EXECUTIONS_IN_SESSION };
+  }
+
+  /** Resolves to the better of the two outcomes. */
+  private async compare(step: Step): Promise<QuotaOutcome | undefined> {
+    const pair = await this.executeBoth(step);
+    if (pair === undefined) return undefined;
+    const [build, base] = [quotaOutcomeOf(pair.build), quotaOutcomeOf(pair.base)];
+    this.isCompared ||= build !== undefined && base !== undefined;
+    const change = changeBetween(build, base);
+    if (change === undefined) await this.nominateFigure(step, pair);
+    else if (change === 'escapes' || step.quotaBytes >= LEAST_QUOTA_BYTES)
+      await this.nominateOutcome(step, change);
+    return build === 'cancelled' ? base : build;
   }
 
   /**
    * The quota under which the base just completes in memory. A query needs its peak, but the peak
-   * of a write leaves out its transaction's buffer, which counts against the quota too. A statement
-   * that streams its rows on the base gets the least quota, because the build may keep them all.
+   * of a write leaves out its transaction's buffer, which counts against the quota too.
    */
   private async leastQuotaInMemory(): Promise<number | undefined> {
-    const needBytes = Math.max(this.baselines.base.needBytes, LEAST_QUOTA_BYTES);
-    let lacksBytes = needBytes / Math.sqrt(PRECISION);
+    let lacksBytes = this.baselines.base.needBytes / Math.sqrt(PRECISION);
     let fitsBytes = lacksBytes * PRECISION;
+    const outcomeUnder = (quotaBytes: number) => this.outcome('base', { quotaBytes });
     for (let step = 0; ; step++) {
-      const outcome = await this.outcome('base', fitsBytes);
+      const outcome = await outcomeUnder(fitsBytes);
       if (outcome === 'completed') break;
       if (outcome === undefined || step === HALVINGS) return undefined;
       [lacksBytes, fitsBytes] = [fitsBytes, 2 * fitsBytes];
     }
     while (fitsBytes > lacksBytes * PRECISION) {
       const bytes = Math.sqrt(lacksBytes * fitsBytes);
-      if ((await this.outcome('base', bytes)) === 'completed') fitsBytes = bytes;
+      if ((await outcomeUnder(bytes)) === 'completed') fitsBytes = bytes;
       else lacksBytes = bytes;
     }
     return fitsBytes;
+  }
+
+  /** Most figures vary with the timing of workers, so one difference is no proof. */
+  private async nominateFigure(step: Step, first: Sides<ExecutionRecord>): Promise<void> {
+    const pairs = [first];
+    while (pairs.length < MEASUREMENTS && differingFigure(pairs) !== undefined) {
+      const pair = await this.executeBoth(step);
+      if (pair === undefined) return;
+      pairs.push(pair);
+    }
+    const figure = differingFigure(pairs);
+    const { build, base } = this.baselines;
+    // A build that is slower anyway also takes longer to reach its quota.
+    if (figure === undefined || (figure.name === 'seconds' && build.tookUs > 2 * base.tookUs))
+      return;
+    const scenario = first.build.scenario as Scenario;
+    const onBase: BaseOutcome = {
+      outcome: comparableOutcomeOf(first.base) as QuotaOutcome,
+      quotaBytes: scenario.quotaBytes,
+      operators: figure.operator ? [figure.operator] : this.suspects,
+      ...(figure.limit < figure.value && { escapes: true }),
+      figure,
+    };
+    this.hasEnded = true;
+    const changedLines = linesOfAny(pairs.map((pair) => pair.build));
+    this.work.found({
+      ...first.build,
+      ...(changedLines && { changedLines }),
+      scenario: { ...scenario, onBase },
+    });
   }
 
   /**
    * Near the quota at which an outcome changes, equal builds differ too. So this looks for a quota
    * under which the difference remains although the base has a margin against it.
    */
-  private async nominate(bytes: number, change: 'worse' | 'escapes'): Promise<boolean> {
+  private async nominateOutcome(step: Step, change: 'worse' | 'escapes'): Promise<void> {
     const against = change === 'worse' ? 1 / MARGIN : MARGIN;
     for (const power of [0, 0.5, 1]) {
-      const quotaBytes = bytes / against ** power;
-      const quotas = { build: quotaBytes, base: quotaBytes * against };
-      const attempt = () => onBoth((side) => this.outcome(side, quotas[side]));
+      const quotaBytes = step.quotaBytes / against ** power;
+      const steps = {
+        build: { ...step, quotaBytes },
+        base: { ...step, quotaBytes: quotaBytes * against },
+      };
+      const attempt = () => onBoth((side) => this.outcome(side, steps[side]));
       const first = await attempt();
       if (first.base === undefined || changeBetween(first.build, first.base) !== change) continue;
       const again = await attempt();
       if (again.base !== first.base || again.build !== first.build) continue;
-      const onBase = await this.describeBase(first.base, quotas.base, change);
-      const record = await this.execute('build', quotaBytes, onBase);
-      if (record !== undefined && judge(record).length > 0) return true;
+      const onBase = await this.describeBase(first.base, steps.base, change);
+      await this.execute('build', { ...steps.build, onBase });
     }
-    return false;
   }
 
   /** Follows the outcome of the base as far as it lasts, which gives the second quota. */
   private async describeBase(
     outcome: QuotaOutcome,
-    fromBytes: number,
+    step: Step,
     change: 'worse' | 'escapes',
   ): Promise<BaseOutcome> {
-    const { baselines, work } = this;
     const factor = change === 'worse' ? 1 / 2 : 2;
-    let quotaBytes = fromBytes;
-    for (let step = 0; step < HALVINGS / 2; step++) {
-      if ((await this.outcome('base', quotaBytes * factor)) !== outcome) break;
+    let { quotaBytes } = step;
+    for (let times = 0; times < HALVINGS / 2; times++) {
+      const further = { ...step, quotaBytes: quotaBytes * factor };
+      if ((await this.outcome('base', further)) !== outcome) break;
       quotaBytes *= factor;
     }
-    const compareOperators = async (): Promise<string | undefined> => {
-      const { build, base } = await onBoth((side) =>
-        work.sides[side].analyzedPlan(baselines[side].scenario),
-      );
-      const [from, to] = change === 'worse' ? [base, build] : [build, base];
-      return changedOperator(from, to, MARGIN, fromBytes / 4);
-    };
-    // The peak of a reader varies with the timing of its responses, so one difference is no proof.
-    const first = await compareOperators();
-    const changed = first !== undefined && first === (await compareOperators()) && first;
-    // A plan does not show the operators of the subqueries that the optimizer has executed.
-    const { operators } = baselines.build;
-    const suspects =
-      operators.join() === 'Projection' ? [] : suspectsAmong(operators, [...this.spilledBy]);
+    const { build, base } = this.baselines;
+    const holdsMore = build.needBytes >= MARGIN * base.needBytes;
     return {
       outcome,
       quotaBytes: rounded(quotaBytes),
-      operators: changed ? [changed] : suspects,
-      ...(change === 'escapes' ? { escapes: true } : changed !== false && { holdsMore: true }),
+      operators: this.suspects,
+      ...(change === 'escapes' ? { escapes: true } : holdsMore && { holdsMore }),
     };
   }
 
-  private async outcome(side: keyof Sides, bytes: number): Promise<QuotaOutcome | undefined> {
-    const record = await this.execute(side, bytes);
-    for (const operator of record?.spilledBy ?? []) this.spilledBy.add(operator);
+  private get suspects(): readonly string[] {
+    const { operators } = this.baselines.build;
+    const spilledBy = this.onBuild.flatMap((record) => record.spilledBy ?? []);
+    // A plan does not show the operators of the subqueries that the optimizer has executed.
+    return operators.join() === 'Projection' ? [] : suspectsAmong(operators, spilledBy);
+  }
+
+  private async outcome(side: keyof Sides, step: Step): Promise<QuotaOutcome | undefined> {
+    const record = await this.execute(side, step);
     return record && quotaOutcomeOf(record);
   }
 
-  private async execute(
-    side: keyof Sides,
-    bytes: number,
-    onBase?: BaseOutcome,
-  ): Promise<ExecutionRecord | undefined> {
-    if (this.isBroken || this.work.stopping()) return undefined;
+  private async executeBoth(step: Step): Promise<Sides<ExecutionRecord> | undefined> {
+    const { build, base } = await onBoth((side) => this.execute(side, step));
+    return build && base && !this.hasEnded ? { build, base } : undefined;
+  }
+
+  private async execute(side: keyof Sides, step: Step): Promise<ExecutionRecord | undefined> {
+    if (this.hasEnded || this.work.stopping()) return undefined;
     const baseline = this.baselines[side];
-    const scenario = {
-      ...baseline.scenario,
-      quotaBytes: rounded(bytes),
-      ...(onBase && { onBase }),
-    };
-    const record = await this.work.sides[side].executeOnce({ ...baseline, scenario });
+    const scenario = { ...baseline.scenario, ...step, quotaBytes: rounded(step.quotaBytes) };
+    // Only the run of a script knows which of its results SQL decides.
+    const result = scenario.isScript ? undefined : baseline.result;
+    const record = await this.work.sides[side].executeOnce({ ...baseline, scenario, result });
+    if (record !== undefined && side === 'build') this.onBuild.push(record);
     if (record === undefined || judge(record).length === 0) return record;
     if (side === 'build') this.work.found(record);
-    // Each further hang or leak would cost seconds, and show nothing new.
-    this.isBroken = true;
+    this.hasEnded = true;
     return record;
   }
 }
 
-/** To whole KiB, so that a script has a readable quota. */
+/** A large quota is rounded to whole KiB, so that its script is readable. */
 function rounded(bytes: number): number {
-  return Math.max(1, Math.round(bytes / 1024)) * 1024;
-}
-
-/**
- * The operator whose memory has grown most from one EXPLAIN ANALYZE to another. Undefined unless it
- * has grown by both `factor` and `leastBytes`.
- */
-function changedOperator(
-  from: QueryResult | undefined,
-  to: QueryResult | undefined,
-  factor: number,
-  leastBytes: number,
-): string | undefined {
-  if (from === undefined || to === undefined) return undefined;
-  const before = memoryByOperator(from);
-  const growths = [...memoryByOperator(to)].flatMap(([operator, bytes]) => {
-    const earlier = before.get(operator) ?? 0;
-    const isClear = bytes >= factor * earlier && bytes - earlier >= leastBytes;
-    return isClear ? [{ operator, bytes: bytes - earlier }] : [];
-  });
-  return growths.sort((a, b) => b.bytes - a.bytes)[0]?.operator;
-}
-
-function memoryByOperator({ columns, rows }: QueryResult): Map<string, number> {
-  const sums = new Map<string, number>();
-  for (const row of rows) {
-    const cell = (column: string): string => String(row[columns.indexOf(column)]);
-    const [operator = ''] = /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(cell('id')) ?? [];
-    const [amount, unit = ''] = cell('memory').split(' ');
-    const bytes = UNITS.includes(unit) ? Number(amount) * 1024 ** UNITS.indexOf(unit) : 0;
-    sums.set(operator, (sums.get(operator) ?? 0) + bytes);
-  }
-  return sums;
+  const unit = bytes < LEAST_QUOTA_BYTES ? 1 : 1024;
+  return Math.max(TINY_QUOTA_BYTES, Math.round(bytes / unit) * unit);
 }

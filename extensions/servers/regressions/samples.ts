@@ -1,12 +1,15 @@
 /** Keeps the executions of a search that a comparison with the base will repeat. */
+
 import { cached } from '../../../base/cached.ts';
 import { quotaOutcomeOf } from '../../../checker/contract/degradation.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding, ContractViolation } from '../../../checker/contract/finding.ts';
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
+import { LineCounts, linesOfAny } from '../../../checker/contract/line-counts.ts';
+import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
-import { isAnalyze } from '../../../checker/contract/scenario-sql.ts';
 import { signatureOf, sufficientSignatures } from '../../../checker/contract/signature.ts';
+import type { Needs } from './same-defect.ts';
 
 /** The bounds on what is kept, so that it does not grow with the run. */
 const EXAMPLES_KEPT = 64;
@@ -14,9 +17,6 @@ const STATEMENTS_KEPT = 2000;
 
 /** The scripts that are tried for one finding, besides its own. */
 const FURTHER_SCRIPTS = 5;
-
-/** A statement that needs less has no quota that is worth comparing. */
-const LEAST_NEED_BYTES = 256 * 1024;
 
 /** A slower statement would take the time of many others. */
 const LONGEST_SECONDS = 2;
@@ -31,6 +31,10 @@ interface Example {
 export interface SampledStatement {
   readonly scenario: Scenario;
   readonly operators: readonly string[];
+  /** Those that any of its executions has run; absent if that is not known. */
+  readonly changedLines?: readonly string[];
+  /** Present if it is one of `isolating-statements.ts`. */
+  readonly isFixed?: true;
 }
 
 export class SearchSamples {
@@ -38,10 +42,13 @@ export class SearchSamples {
   private readonly examples = new Map<string, Map<string, Example>>();
   /** By SQL; null for one that had a violation or was slow. */
   private readonly statements = new Map<string, SampledStatement | null>();
+  /** Of the generated statements, because only a few of a script's executions come here. */
+  private readonly lineCounts = new LineCounts();
 
   add(record: ExecutionRecord, violations: readonly ContractViolation[]): void {
     const { scenario, operators = [], seconds = 0 } = record;
     if (scenario === undefined || scenario.lacksRows) return;
+    if (!scenario.isScript) this.lineCounts.add(record.changedLines);
     for (const violation of violations.filter(({ caveat }) => caveat === undefined)) {
       const kept = cached(this.examples, signatureOf(violation), () => new Map());
       const traits = traitsOf(record, scenario);
@@ -51,12 +58,31 @@ export class SearchSamples {
     if (mustSpill !== undefined) return;
     if (this.statements.size >= STATEMENTS_KEPT && !this.statements.has(sql)) return;
     const isPlain = quotaOutcomeOf(record) !== undefined && scenario.event === undefined;
+    const known = this.statements.get(sql);
+    if (known === null || sql.startsWith('EXPLAIN')) return;
+    const changedLines = linesOfAny([record, known ?? {}]);
+    const lines = changedLines && { changedLines };
     if (isPlain && (violations.length > 0 || seconds > LONGEST_SECONDS))
       this.statements.set(sql, null);
-    else if (isPlain && !this.statements.has(sql) && isWorthComparing(record)) {
+    else if (known !== undefined) this.statements.set(sql, { ...known, ...lines });
+    else if (isPlain) {
       const { server: _a, referenceSql: _b, ...plain } = withOnlyQuota(scenario);
-      this.statements.set(sql, { scenario: plain, operators });
+      this.statements.set(sql, { scenario: plain, operators, ...lines });
     }
+  }
+
+  /** What all the executions that have shown a finding have in common. */
+  needsOf(finding: ContractFinding): Needs {
+    const records = this.examplesOf(finding).map(({ record }) => record);
+    const lines = common(records.map(({ changedLines }) => changedLines));
+    const { suspects = [] } = finding.parts;
+    const operators = suspectsAmong(common(records.map((record) => record.operators)));
+    return {
+      lines,
+      rarestLine: this.lineCounts.rarest(lines),
+      isRare: this.lineCounts.rarityOf(lines) > 0,
+      operators: suspects.length === 1 ? suspects : operators,
+    };
   }
 
   /** Those that were quick, and broke no rule under a quota alone. */
@@ -105,8 +131,10 @@ export class SearchSamples {
   }
 }
 
-function isWorthComparing({ sql, needBytes = 0 }: ExecutionRecord): boolean {
-  return needBytes >= LEAST_NEED_BYTES && !isAnalyze(sql) && !sql.startsWith('EXPLAIN');
+/** The items that every known list has. */
+function common(lists: readonly (readonly string[] | undefined)[]): string[] {
+  const [first = [], ...others] = lists.filter((list) => list !== undefined);
+  return first.filter((item) => others.every((list) => list.includes(item)));
 }
 
 function traitsOf(record: ExecutionRecord, scenario: Scenario): string[] {

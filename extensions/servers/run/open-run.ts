@@ -23,6 +23,7 @@ import type {
 import { removeOwn } from '../../../runner/store/claim/own-files.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
+import { watchChange } from '../change/locate-counters.ts';
 import { CoverageFolder } from '../process/coverage-folder.ts';
 import { buildsOf, checkBase, comparerOf, SearchSamples } from '../regressions/index.ts';
 import { ClusterKeeper } from '../start/processes/cluster-keeper.ts';
@@ -53,6 +54,7 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
       throw error;
     });
     const isSampled = builds && capabilitiesOf(options.case).searchesMemory;
+    const whyNoAim = isSampled && coverage ? await watchChange(builds, coverage) : undefined;
     const input = isSampled ? sampled(assembled, samples) : assembled;
     const saveSetup = (): void => {
       folder.writeRecord({ ...folder.readRecord(), options: input.options });
@@ -62,7 +64,7 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
     const opened = { input, options: input.options, saveSetup, ...disposal };
     if (builds === undefined) return { ...opened, explain: explainByScripts };
     const jobs = 1 + (input.furtherServers?.length ?? 0);
-    const label = comparerOf({ ...input, builds, jobs, coverage }, samples);
+    const label = comparerOf({ ...input, builds, jobs, coverage, whyNoAim }, samples);
     const compare: CompareWithBase = async (...run) =>
       withoutUnneededData(await label(...run).finally(() => coverage?.remove()), folder);
     // A reduced script may show an inherited defect with the same signature instead.

@@ -60,6 +60,8 @@ export interface OwnServer {
   restart(config: Readonly<Record<string, number>>, sql: string): Promise<boolean>;
   /** How it has exited without being killed, if it has since the last call. */
   takeExit(): string | undefined;
+  /** The changed lines that it has run since the last call; undefined if that cannot be seen. */
+  takeChangedLines(): readonly string[] | undefined;
 }
 
 /**

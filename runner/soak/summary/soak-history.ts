@@ -30,6 +30,8 @@ const RECENT_MS = 14 * 86_400_000;
 export interface SoakHistory {
   readonly soaks: number;
   readonly known: KnownFailures;
+  /** All violations of earlier nights, also the accepted ones; absent if there was no such night. */
+  readonly seen?: KnownFailures;
   /** Those that this soak could meet again, the latest first. */
   readonly recent: readonly (readonly [FailureGroup, lastSeen: KnownSince])[];
 }
@@ -54,6 +56,10 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
       known.add(violations, isPassedOn ? knownSince : sinceOf(folder));
     }
   }
+  const seen = new KnownFailures();
+  for (const [folder, { failures, expectedViolations = [] }] of relevant)
+    for (const one of [...failures.flatMap(({ violations }) => violations), ...expectedViolations])
+      seen.add([one], sinceOf(folder));
   const recent = earlier
     .filter(
       ([{ record: other }]) => isOfEarlierNight(other, record) || isOfOtherCiRun(other, record),
@@ -63,7 +69,14 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
     .flatMap(([folder, { failures }]) =>
       failures.flatMap((one) => (one.isTolerated ? [] : [[one, sinceOf(folder)] as const])),
     );
-  return { soaks: earlier.length, known, recent };
+  return { soaks: earlier.length, known, ...(relevant.length > 0 && { seen }), recent };
+}
+
+/** An inherited finding fails nothing, but a new one came with a change that is in the base. */
+export function newInheritedIn(violations: readonly Violation[], history?: SoakHistory): string[] {
+  const isNew = (one: Violation): boolean => history?.seen?.mayIncludeCause(one) === false;
+  const inherited = violations.filter(({ label }) => label?.name === 'inherited');
+  return [...new Set(inherited.filter(isNew).map((one) => one.findingSignature ?? one.signature))];
 }
 
 /**

@@ -22,6 +22,7 @@ import type { SoakEnd, SoakEnding } from './soak-end.ts';
 import { distinct, failuresOfSoak, movedTo, violationsOfSeeds } from './soak-failures.ts';
 import {
   type EarlierFailure,
+  newInheritedIn,
   notSeenIn,
   type SoakHistory,
   seededDefectsOf,
@@ -183,6 +184,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   });
   const violations = violationsOfSeeds(examples);
   const expectedViolations = distinct(violations.filter(({ isExpected }) => isExpected));
+  const newInherited = newInheritedIn(expectedViolations, history);
   const bound = boundOf(summary);
   // Without a result, a soak says nothing about whether a failure is gone.
   const notSeen =
@@ -211,7 +213,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     ...(scenarios && { scenarios }),
     harms,
     failures,
-    ...(summary.base && { base: answerFor(summary.base, violations) }),
+    ...(summary.base && { base: answerFor({ ...summary.base, newInherited }, violations) }),
     ...summary.expected.fields(),
     ...(expectedViolations.length > 0 && { expectedViolations }),
     ...(history && { earlierSoaks: history.soaks }),

@@ -40,6 +40,8 @@ export interface ObservedNode extends Omit<SqlNode, 'connect'> {
   readonly isExitChecked?: boolean;
   /** Whether every connection is Wavetank's. */
   readonly isOwn?: boolean;
+  /** See `OwnServer`. */
+  takeChangedLines?(): readonly string[] | undefined;
 }
 
 export class NodeObserver {

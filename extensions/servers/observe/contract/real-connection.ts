@@ -130,7 +130,10 @@ export class RealConnection implements ObservedConnection {
       measuresHeap && observer.isSerial ? await observer.monitor.profileHeap() : undefined;
     this.isMeasuring = true;
     this.hasHiddenWorkers = isAnalyze(sql);
+    // The lines that have run so far are not the statement's.
+    if (observer.isSerial) observer.node.takeChangedLines?.();
     return async () => {
+      const changedLines = observer.isSerial && observer.node.takeChangedLines?.();
       this.isMeasuring = false;
       observer.endedMs = performance.now();
       const liveMemory = await endProfile?.();
@@ -144,6 +147,7 @@ export class RealConnection implements ObservedConnection {
         ...usage,
         ...(hasWriteBuffer && { hasWriteBuffer }),
         ...(liveMemory && { liveMemory }),
+        ...(changedLines && { changedLines }),
       };
     };
   }

@@ -68,7 +68,8 @@ export class RealContract {
       const hasLateLog = !monitor.has('log') && servers.logs !== undefined;
       const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.uptime };
       const claims = hasLateLog ? ofLateLog : undefined;
-      const observer = new NodeObserver({ ...node, ...traits }, monitor, claims);
+      const takeChangedLines = () => request.own?.takeChangedLines();
+      const observer = new NodeObserver({ ...node, ...traits, takeChangedLines }, monitor, claims);
       const logs = [evidence.log, ...(servers.logs ?? [])];
       observer.foreignLogs = logs.filter((log) => log instanceof ForeignLog);
       return { request, node, status, observer };

@@ -120,7 +120,7 @@ export class StartedServers implements Servers {
 
   own(index: number): OwnServer {
     const server = this.servers.filter(({ speaksSql }) => speaksSql)[index] as ServerProcess;
-    const { folder, values, port } = server.setup;
+    const { folder, values, port, coverage } = server.setup;
     return {
       folder,
       log: server.log,
@@ -143,6 +143,7 @@ export class StartedServers implements Servers {
         server.crashes.length = 0;
         return exit;
       },
+      takeChangedLines: () => (server.pid ? coverage?.live?.take(server.pid) : undefined),
     };
   }
 

@@ -1,0 +1,70 @@
+/**
+ * Go saves its coverage only when a process exits, which says nothing about single statements. So
+ * this reads the counters from the memory of a running server, as a debugger would. Each function
+ * has an array of 32-bit words: its number of blocks, its package, its index, and a counter for each
+ * block. Source: Go's `internal/coverage/defs.go`.
+ */
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { ifPossible } from '../../../base/if-possible.ts';
+
+export const WORD_BYTES = 4;
+export const HEADER_WORDS = 3;
+
+/**
+ * Replaces a counter that has been read. The next execution of its block changes it again, and
+ * unlike 0 it still counts as covered when the process exits.
+ */
+const SEEN = 2 ** 30;
+
+export interface WatchedFunction {
+  readonly address: number;
+  /** Within its package. */
+  readonly index: number;
+  /** For each of its blocks, the changed line that it has, as `file:line`. */
+  readonly lines: readonly (string | undefined)[];
+}
+
+/** A constant of the binary that begins with its own size, which shows that addresses are right. */
+export interface Landmark {
+  readonly address: number;
+  readonly bytes: number;
+}
+
+export class LiveCounters {
+  constructor(
+    private readonly functions: readonly WatchedFunction[],
+    private readonly landmark: Landmark,
+  ) {}
+
+  /** The changed lines that have run since the last call; undefined if the memory is unreadable. */
+  take(pid: number): string[] | undefined {
+    return ifPossible(() => {
+      const memory = openSync(`/proc/${pid}/mem`, 'r+');
+      try {
+        const [bytes] = wordsAt(memory, this.landmark.address, 1);
+        if (bytes !== this.landmark.bytes) return undefined;
+        return [...new Set(this.functions.flatMap((one) => takeLines(memory, one)))];
+      } finally {
+        closeSync(memory);
+      }
+    });
+  }
+}
+
+function takeLines(memory: number, { address, index, lines }: WatchedFunction): string[] {
+  const words = wordsAt(memory, address, HEADER_WORDS + lines.length);
+  // The first call of a function writes its header, and nothing but its counters may be replaced.
+  if (words[0] !== lines.length || words[2] !== index) return [];
+  return lines.flatMap((line, block) => {
+    const at = HEADER_WORDS + block;
+    if (line === undefined || words[at] === 0 || words[at] === SEEN) return [];
+    writeSync(memory, Uint32Array.of(SEEN), 0, WORD_BYTES, address + at * WORD_BYTES);
+    return line;
+  });
+}
+
+function wordsAt(memory: number, address: number, count: number): Uint32Array {
+  const words = new Uint32Array(count);
+  readSync(memory, words, 0, words.byteLength, address);
+  return words;
+}

@@ -1,0 +1,32 @@
+import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import { worstFirst } from '../../../checker/contract/finding.ts';
+import { seenSignatures } from '../../../checker/contract/known-defects.ts';
+import type { Label } from '../../../rules/label.ts';
+import type { Labels } from './labelled-result.ts';
+import { groupByDefect, type NeedsOf } from './same-defect.ts';
+
+type Labelled = Pick<Labels, 'findings' | 'labels'>;
+
+/** The worst regression of each defect stands for its others, and names its rarest changed line. */
+export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labelled {
+  const findings = new Map(given.findings.map((finding) => [finding.name, finding]));
+  const labels = new Map(given.labels);
+  const extend = ({ name }: ContractFinding, clause: string, added?: Partial<Label>): void => {
+    const label = labels.get(name) as Label;
+    labels.set(name, { ...label, reason: `${label.reason}; ${clause}`, ...added });
+  };
+  const regressions = given.findings.filter(({ name }) => labels.get(name)?.name === 'regression');
+  for (const group of groupByDefect(regressions, needsOf)) {
+    const { rarestLine, isRare } = needsOf(group[0]);
+    const [worst, ...others] = group.sort(worstFirst);
+    if (isRare) extend(worst, `it runs ${rarestLine}`);
+    if (others.length === 0) continue;
+    for (const other of others) extend(other, `part of ${worst.signature}`, { partOf: worst.name });
+    findings.set(worst.name, {
+      ...worst,
+      count: group.reduce((sum, { count }) => sum + count, 0),
+      alsoSeenAs: group.flatMap(seenSignatures).slice(1),
+    });
+  }
+  return { findings: [...findings.values()], labels };
+}
