@@ -33,7 +33,7 @@ const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 /** The operators of the statements that EXPLAIN does not take. */
 const UNPLANNED = ['Show', 'Analyze'];
 
-const READS = /^(?:EXPLAIN ANALYZE )?\W*SELECT\b/i;
+const READS = /^(?:EXPLAIN ANALYZE )?\W*(?:SELECT|SHOW)\b/i;
 const STAYS_IN_TRANSACTION =
   /^(?:EXPLAIN ANALYZE )?\W*(?:SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE)\b/i;
 

@@ -52,7 +52,7 @@ const BRIEF_CHARACTERS = 200;
 const GROWTH = {
   usual: [30, 90],
   byRarity: [
-    [60, 160],
+    [100, 300],
     [25, 55],
     [8, 22],
   ],

@@ -2,7 +2,7 @@
 
 /**
  * Reads and writes run under pressure, and the others once. A `session` statement changes only its
- * session. A `diagnostic` one changes nothing, so it is not sent.
+ * session. A `diagnostic` one only describes earlier statements, so it is not sent.
  */
 export type StatementKind =
   | 'read'
@@ -26,15 +26,20 @@ const UNSUPPORTED = new RegExp(
 
 const OBJECT = String.raw`(?:or\s+replace\s+)?(?:(?:global\s+)?temporary\s+|unique\s+|(?:algorithm|definer)\s*=\s*\S+\s+|sql\s+security\s+\w+\s+)*(?:tables?|view|index|database|schema|sequence)\b`;
 
+/** Their rows describe the server, so they differ between two executions. */
+const DESCRIBES = /^(?:explain|desc|describe|show|admin\s+(?:check|checksum|show))\b/i;
+
 const KINDS: readonly (readonly [RegExp, StatementKind])[] = [
   [/^(?:insert|replace|update|delete|batch|execute)\b/i, 'write'],
   [/^with\b.*\)\s*(?:update|delete)\b/is, 'write'],
+  [/^(?:explain|desc)\s+analyze\b.*\b(?:insert|replace|update|delete)\b/is, 'write'],
+  [/^(?:show\s+(?:warnings|errors)|(?:explain|desc)\b.*\bfor\s+connection|trace)\b/is, 'diagnostic'],
   [/^[(\s]*(?:select|with|table|values|do)\b/i, 'read'],
+  [DESCRIBES, 'read'],
   [new RegExp(String.raw`^(?:create|alter|drop|rename)\s+${OBJECT}`, 'i'), 'schema'],
   [/^(?:truncate|analyze|split)\b/i, 'schema'],
   [/^(?:set|use|prepare|deallocate|drop\s+prepare)\b/i, 'session'],
   [/^(?:begin|start\s+transaction|commit|rollback|savepoint|release)\b/i, 'transaction'],
-  [/^(?:explain|desc|describe|show|trace|admin\s+(?:check|show))\b/i, 'diagnostic'],
 ];
 
 /** A comment before a statement, but no hint or executable comment. */
@@ -75,6 +80,6 @@ export function determinedPart(sql: string, definitions: string): 'rows' | 'coun
     sql,
     ...(definitions.match(/^(?:prepare|create\b.*\bview)\b.*/gim) ?? []),
   ].join();
-  if (NONDETERMINISTIC.test(queries)) return 'nothing';
+  if (DESCRIBES.test(sql) || NONDETERMINISTIC.test(queries)) return 'nothing';
   return GROUPS.test(queries) && INEXACT.test(`${sql} ${definitions}`) ? 'count' : 'rows';
 }

@@ -1,4 +1,5 @@
 /** Labels findings by executing their scripts on both builds, without faults. */
+import { sum } from 'simple-statistics';
 import { groupBy } from '../../../base/group-by.ts';
 import { formatSize } from '../../../base/size.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
@@ -49,6 +50,8 @@ export interface ScriptWork {
   readonly untilUs: number;
   nowUs(): number;
   stopping(): boolean;
+  /** Scripts with a lower rank are repeated first. */
+  rankOf?(script: ContractFinding, isOwn: boolean): number;
   /** Whether the defect of a confirmed regression explains a finding too. */
   isExplained?(finding: ContractFinding): boolean;
   /** Is told each finding once no other script can change its label. */
@@ -68,18 +71,25 @@ export async function labelByScripts(
 ): Promise<LabelledFinding[]> {
   const scripts = findings.flatMap((own) => own.map((script) => ({ script, own })));
   // Other server settings need a restart, and other tables take seconds to fill.
-  const queue = [...groupBy(scripts, ({ script }) => environmentOf(script)).values()].flat();
+  const ranked = scripts
+    .map((one) => ({ ...one, rank: work.rankOf?.(one.script, one.script === one.own[0]) ?? 0 }))
+    .sort((a, b) => a.rank - b.rank);
+  const queue = [
+    ...groupBy(ranked, ({ script, rank }) => `${rank} ${environmentOf(script)}`).values(),
+  ].flat();
   const tried = new Map(findings.map((own) => [own, [] as LabelledFinding[]]));
-  const unfinished = new Set(scripts.map(({ script }) => script));
+  // Each further rank gets half as much of the time.
+  const unfinished = new Map(ranked.map(({ script, rank }) => [script, 2 ** -rank]));
   const testOn = async (sides: Sides<ScriptRepeater>): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      const { script, own } = next;
+      const { script, own, rank } = next;
       const results = tried.get(own);
       const leftUs = work.untilUs - work.nowUs();
       const isFirst = script === own[0];
       // Past the deadline, a finding still gets its own script and the least similar one.
       if (results && (leftUs > 0 || own.indexOf(script) < 2)) {
-        const shareUs = leftUs / Math.ceil(unfinished.size / work.pairs.length);
+        const share = (work.pairs.length * 2 ** -rank) / sum([...unfinished.values()]);
+        const shareUs = leftUs * Math.min(1, share);
         const test = new ScriptTest(script, scripts.length, sides, work);
         const result = await test.run(shareUs, isFirst);
         results.splice(isFirst ? 0 : results.length, 0, result);

@@ -187,18 +187,24 @@ class Comparison {
   }
 
   /**
-   * Each finding with its scripts, those that need rare changed lines first. The candidates for one
-   * degradation are scripts of one finding, of which the first that is confirmed stays.
+   * Each finding with its scripts. The candidates for one degradation are scripts of one finding,
+   * of which the first that is confirmed stays.
    */
   private scriptsOf(findings: readonly ContractFinding[]): ContractFinding[][] {
-    const { samples, needsOf } = this;
     const groups = [
-      ...findings.filter((one) => !isDegradation(one)).map((one) => [one] as const),
-      ...groupByDefect(findings.filter(isDegradation), needsOf),
+      ...findings.filter((one) => !isDegradation(one)).map((one) => [one]),
+      ...groupByDefect(findings.filter(isDegradation), this.needsOf),
     ];
-    return groups
-      .sort(([a], [b]) => Number(needsOf(b).isRare) - Number(needsOf(a).isRare))
-      .map((group) => [...group, ...group.flatMap((one) => samples.furtherScripts(one))]);
+    return groups.map((own) => [...own, ...own.flatMap((one) => this.samples.furtherScripts(one))]);
+  }
+
+  /** If the time does not suffice, what is most likely a regression must have its label. */
+  private rankOf(script: ContractFinding, isOwn: boolean): number {
+    const reach = this.samples.reachOf(script);
+    const isKnown = withKnownDefect(script).knownDefect !== undefined;
+    if (!isKnown && reach !== 'none') return isOwn ? 0 : 1;
+    if (isOwn) return 2;
+    return reach === 'rare' ? 3 : 4;
   }
 
   private async repeatScripts(): Promise<void> {
@@ -230,6 +236,7 @@ class Comparison {
         const work: ScriptWork = {
           ...clock,
           pairs,
+          rankOf: (script, isOwn) => this.rankOf(script, isOwn),
           isExplained: (one) => this.isExplained(one),
           labelled: (one) => this.take(one),
         };

@@ -59,7 +59,7 @@ export class SearchSamples {
     if (this.statements.size >= STATEMENTS_KEPT && !this.statements.has(sql)) return;
     const isPlain = quotaOutcomeOf(record) !== undefined && scenario.event === undefined;
     const known = this.statements.get(sql);
-    if (known === null || sql.startsWith('EXPLAIN')) return;
+    if (known === null || /^(?:EXPLAIN|DESC)/i.test(sql)) return;
     const changedLines = linesOfAny([record, known ?? {}]);
     const lines = changedLines && { changedLines };
     if (isPlain && (violations.length > 0 || seconds > LONGEST_SECONDS))
@@ -83,6 +83,15 @@ export class SearchSamples {
       isRare: this.lineCounts.rarityOf(lines) > 0,
       operators: suspects.length === 1 ? suspects : operators,
     };
+  }
+
+  /** The changed lines that the statement of a script ran when it showed its finding. */
+  reachOf(script: ContractFinding): 'none' | 'common' | 'rare' | undefined {
+    const own = this.examplesOf(script).filter(({ record }) => record.sql === script.sql);
+    const lines = linesOfAny(own.map(({ record }) => record));
+    if (lines === undefined) return undefined;
+    if (lines.length === 0) return 'none';
+    return this.lineCounts.rarityOf(lines) > 0 ? 'rare' : 'common';
   }
 
   /** Those that were quick, and broke no rule under a quota alone. */
