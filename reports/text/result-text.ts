@@ -104,7 +104,12 @@ function bisectLines({ contract }: RunReport): string[] {
 function gapsOf({ summary, contract }: RunReport): readonly string[] {
   const { notExamined = [], unreachedOperators = [] } = contract ?? {};
   if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
-  return [...notExamined, `operators that were in no plan: ${unreachedOperators.join(', ')}`];
+  // The plans of a script's statements are not read.
+  const whose = summary.counters?.scripts ? ' of the search' : '';
+  return [
+    ...notExamined,
+    `operators that were in no plan${whose}: ${unreachedOperators.join(', ')}`,
+  ];
 }
 
 function violatedLine({ summary, headline }: RunReport): string {

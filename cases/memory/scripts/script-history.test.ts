@@ -1,13 +1,12 @@
 import { expect, test } from 'vitest';
 import { ScriptHistory } from './script-history.ts';
-import { kindOf } from './statement-kind.ts';
 
 function after(script: string): ScriptHistory {
   const history = new ScriptHistory();
   let isOpen = false;
   for (const sql of script.split('; ')) {
     if (/^(?:BEGIN|COMMIT|ROLLBACK)$/.test(sql)) isOpen = sql === 'BEGIN';
-    history.add(sql, kindOf(sql), isOpen);
+    history.add(sql, history.kindOf(sql), isOpen);
   }
   return history;
 }
@@ -45,4 +44,12 @@ test('a committed transaction is setup, an open one is its past, and a rolled ba
     setup: ['CREATE TABLE t (a INT)', 'BEGIN', 'INSERT t SET a = 1', 'COMMIT'],
     past: ['BEGIN', 'INSERT t SET a = 3'],
   });
+});
+
+test('EXECUTE is of the kind that was prepared, so that no rehearsal runs DDL', () => {
+  const history = after(
+    `PREPARE a FROM 'SELECT 1'; PREPARE b FROM "CREATE VIEW v AS SELECT 1"; PREPARE c FROM @text; PREPARE d FROM 'DELETE FROM t'`,
+  );
+  const kinds = ['a', 'b', 'c', 'd'].map((name) => history.kindOf(`EXECUTE ${name}`));
+  expect(kinds).toEqual(['read', 'schema', 'schema', 'write']);
 });

@@ -3,7 +3,7 @@
  * its tables, directly or through other tables.
  */
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import type { StatementKind } from './statement-kind.ts';
+import { kindOf, type StatementKind } from './statement-kind.ts';
 
 /** A table, view, sequence, prepared statement or user variable, from its creation to its end. */
 interface ScriptObject {
@@ -27,6 +27,8 @@ const CREATED = new RegExp(
   'iu',
 );
 const RENAMED = new RegExp(String.raw`\b(?:to|rename(?:\s+as)?)\s+(?:${NAME}\.)?(${NAME})`, 'giu');
+const EXECUTED = new RegExp(String.raw`^execute\s+(${NAME})`, 'iu');
+const PREPARED = /^prepare\s+\S+\s+from\s*["'](.*)/is;
 const DROPPED = /^drop\s+(table|view|sequence)/i;
 
 export class ScriptHistory {
@@ -61,6 +63,16 @@ export class ScriptHistory {
     const objects = this.objectsIn(statements.join(' '));
     if (!isCommitted || objects.length === 0) return;
     for (const sql of [...statements, 'COMMIT']) this.push(sql, false, objects);
+  }
+
+  /** For EXECUTE, that of the statement that was prepared. */
+  kindOf(sql: string): StatementKind {
+    const [, name] = EXECUTED.exec(sql) ?? [];
+    if (name === undefined) return kindOf(sql);
+    const [prepare] = this.live.get(name.replaceAll('`', '').toLowerCase())?.steps ?? [];
+    const [, text] = PREPARED.exec(prepare?.sql ?? '') ?? [];
+    // A text from a variable may be DDL, which would commit the transaction of a rehearsal.
+    return text === undefined ? 'schema' : kindOf(text.trim());
   }
 
   /** The tables that a statement names, also through a prepared statement. */

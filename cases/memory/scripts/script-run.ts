@@ -116,7 +116,7 @@ export class ScriptRun {
   }
 
   private async execute(sql: string): Promise<void> {
-    const kind = kindOf(sql);
+    const kind = this.history.kindOf(sql);
     if (kind === 'read' || kind === 'write') await this.pressure(sql, kind);
     else if (kind === 'unsupported') this.counts.unsupported++;
     else if (kind !== 'diagnostic' && sql !== '') await this.send(sql, kind);

@@ -30,10 +30,13 @@ const OBJECT = String.raw`(?:or\s+replace\s+)?(?:(?:global\s+)?temporary\s+|uniq
 const DESCRIBES = /^(?:explain|desc|describe|show|admin\s+(?:check|checksum|show))\b/i;
 
 const KINDS: readonly (readonly [RegExp, StatementKind])[] = [
-  [/^(?:insert|replace|update|delete|batch|execute)\b/i, 'write'],
+  [/^(?:insert|replace|update|delete|batch)\b/i, 'write'],
   [/^with\b.*\)\s*(?:update|delete)\b/is, 'write'],
   [/^(?:explain|desc)\s+analyze\b.*\b(?:insert|replace|update|delete)\b/is, 'write'],
-  [/^(?:show\s+(?:warnings|errors)|(?:explain|desc)\b.*\bfor\s+connection|trace)\b/is, 'diagnostic'],
+  [
+    /^(?:show\s+(?:warnings|errors)|(?:explain|desc)\b.*\bfor\s+connection|trace)\b/is,
+    'diagnostic',
+  ],
   [/^[(\s]*(?:select|with|table|values|do)\b/i, 'read'],
   [DESCRIBES, 'read'],
   [new RegExp(String.raw`^(?:create|alter|drop|rename)\s+${OBJECT}`, 'i'), 'schema'],

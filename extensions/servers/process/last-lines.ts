@@ -2,12 +2,20 @@ const LAST_LINES = 5;
 
 /** The end of a process's log, which explains an exit without a crash report. */
 export class LastLines {
-  readonly lines: string[] = [];
+  private readonly byShape = new Map<string, string>();
+
+  get lines(): string[] {
+    return [...this.byShape.values()];
+  }
 
   add(line: string): void {
+    const { byShape } = this;
     const text = line.trim();
-    if (text === '' || this.lines.map(shapeOf).includes(shapeOf(text))) return;
-    if (this.lines.push(text) > LAST_LINES) this.lines.shift();
+    const shape = shapeOf(text);
+    if (text === '' || byShape.has(shape)) return;
+    byShape.set(shape, text);
+    const [oldest = ''] = byShape.keys();
+    if (byShape.size > LAST_LINES) byShape.delete(oldest);
   }
 }
 

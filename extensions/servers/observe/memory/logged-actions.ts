@@ -1,3 +1,4 @@
+import { cached } from '../../../../base/cached.ts';
 import { ER } from '../../../../base/error-codes.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
@@ -17,15 +18,12 @@ const UNCLAIMED_US = 300 * SECOND_US;
 /** The message of the last action, which logs or cancels. Source: TiDB `util/expensivequery`. */
 const LAST_ACTION = 'memory exceeds quota';
 
-interface LoggedAction extends PressureAction {
-  /** A spill and the rate limit state their quota, and the last action its connection. */
-  readonly quotaBytes?: number | undefined;
-  readonly connection?: number | undefined;
-}
-
 /** The actions in TiDB's log, until the record of their statement takes them. */
 export class LoggedActions {
-  private unclaimed: LoggedAction[] = [];
+  /** The last action states its connection, and a spill or the rate limit only its quota. */
+  private readonly byConnection = new Map<number | undefined, PressureAction[]>();
+  private readonly byQuota = new Map<number | undefined, PressureAction[]>();
+  private sweptUs = 0;
 
   constructor(private readonly collector: Collector) {}
 
@@ -36,31 +34,26 @@ export class LoggedActions {
     const [consumed = 0, quotaBytes = 0] = [entry.number('consumed'), entry.number('quota')];
     const reason = consumed >= quotaBytes ? 'quota' : 'soft limit';
     const operator = eventsIn(entry).spill?.operator;
-    if (operator) this.unclaimed.push({ atUs, action: 'spill', reason, operator, quotaBytes });
+    const ofQuota = (): PressureAction[] => cached(this.byQuota, quotaBytes, () => []);
+    if (operator) ofQuota().push({ atUs, action: 'spill', reason, operator });
     else if (entry.message.includes('destroy one token')) {
-      this.unclaimed.push({ atUs, action: 'rate limit', reason: 'quota', quotaBytes });
+      ofQuota().push({ atUs, action: 'rate limit', reason: 'quota' });
       this.checkTokens(entry, atUs);
-    } else if (entry.message === LAST_ACTION)
-      this.unclaimed.push({
-        atUs,
-        action: 'log',
-        reason: 'quota',
-        connection: entry.number('conn', 'conn_id'),
-      });
+    } else if (entry.message === LAST_ACTION) {
+      const ofConnection = cached(this.byConnection, entry.number('conn', 'conn_id'), () => []);
+      ofConnection.push({ atUs, action: 'log', reason: 'quota' });
+    }
   }
 
   /** Takes the actions of an execution. Statements that run at once are told apart by their quotas. */
   readonly claim = (record: ExecutionRecord, fromUs: number, untilUs: number): PressureAction[] => {
     const { quotaBytes, sent, enforcement } = record;
-    const isOwn = (one: LoggedAction): boolean =>
-      one.atUs >= fromUs &&
-      (one.action === 'log'
-        ? one.connection === sent?.connection
-        : one.quotaBytes === quotaBytes && mayHaveHad(record, one));
-    const own = this.unclaimed.filter(isOwn);
-    this.unclaimed = this.unclaimed.filter(
-      (one) => !isOwn(one) && one.atUs > fromUs - UNCLAIMED_US,
-    );
+    const isOwn = (one: PressureAction): boolean => one.atUs >= fromUs && mayHaveHad(record, one);
+    const own = [
+      ...take(this.byQuota, quotaBytes, isOwn),
+      ...take(this.byConnection, sent?.connection, isOwn),
+    ].sort((a, b) => a.atUs - b.atUs);
+    this.sweep(fromUs);
     // CANCEL writes the same line as LOG.
     const actions = own.filter(({ action }) => action !== 'log' || enforcement === 'logs');
     if (actions.some(({ action }) => action === 'log')) this.checkLogged(record, untilUs);
@@ -71,6 +64,15 @@ export class LoggedActions {
       operator: operator === ROW_CONTAINER ? ownerOfContainer(record) : operator,
     }));
   };
+
+  /** Scripts log hundreds of actions a second, so not every claim may look at them all. */
+  private sweep(nowUs: number): void {
+    if (nowUs - this.sweptUs < UNCLAIMED_US / 10) return;
+    this.sweptUs = nowUs;
+    for (const actions of [this.byQuota, this.byConnection])
+      for (const key of actions.keys())
+        take(actions, key, ({ atUs }) => atUs <= nowUs - UNCLAIMED_US);
+  }
 
   /** Source: TiDB `store/copr/coprocessor.go`, `rateLimitAction`. */
   private checkTokens(entry: LogEntry, atUs: number): void {
@@ -97,8 +99,21 @@ export class LoggedActions {
   }
 }
 
+/** Removes some of the actions under a key, and returns them. */
+function take<Key>(
+  actions: Map<Key, PressureAction[]>,
+  key: Key,
+  isTaken: (action: PressureAction) => boolean,
+): PressureAction[] {
+  const all = actions.get(key) ?? [];
+  const kept = all.filter((one) => !isTaken(one));
+  if (kept.length > 0) actions.set(key, kept);
+  else actions.delete(key);
+  return all.filter(isTaken);
+}
+
 /** A statement that has provably stayed in memory cannot own a spill. */
-function mayHaveHad({ ending, diskBytes }: ExecutionRecord, { action }: LoggedAction): boolean {
+function mayHaveHad({ ending, diskBytes }: ExecutionRecord, { action }: PressureAction): boolean {
   return action !== 'spill' || ending !== 'completed' || diskBytes === undefined;
 }
 
