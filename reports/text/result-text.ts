@@ -105,7 +105,7 @@ function gapsOf({ summary, contract }: RunReport): readonly string[] {
   const { notExamined = [], unreachedOperators = [] } = contract ?? {};
   if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
   // The plans of a script's statements are not read.
-  const whose = summary.counters?.scripts ? ' of the search' : '';
+  const whose = 'scripts' in (summary.counters ?? {}) ? ' of the search' : '';
   return [
     ...notExamined,
     `operators that were in no plan${whose}: ${unreachedOperators.join(', ')}`,
