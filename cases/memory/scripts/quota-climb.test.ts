@@ -13,7 +13,7 @@ const CANCELLED = new SqlError(8175, 'cancelled');
 type Behaviour = (quotaBytes: number, table: number[]) => number[];
 
 async function signaturesOf(isWrite: boolean, behave: Behaviour): Promise<string[]> {
-  let [table, saved, quotaBytes] = [[1], [1], 0];
+  let [table, saved, quotaBytes] = [[1], [1], 2 ** 30];
   const execute = async (sql: string) => {
     quotaBytes = Number(/quota_query = (\d+)/.exec(sql)?.[1] ?? quotaBytes);
     if (sql === 'BEGIN') saved = [...table];

@@ -46,8 +46,13 @@ export class QuotaClimb {
   /** Whether its last execution under pressure has succeeded. */
   hasSucceeded = false;
   private limitUs = limitUnderPressureUs(0);
+  /** A round trip takes as long as a small statement, so none is spent on a quota that is set. */
+  private sessionQuotaBytes = AMPLE_QUOTA_BYTES;
 
-  /** @param examine adds the evidence from outside the session to a record */
+  /**
+   * @param session has ample memory, and is left so
+   * @param examine adds the evidence from outside the session to a record
+   */
   constructor(
     private readonly server: ServerAccess,
     private readonly session: PressureSession,
@@ -64,8 +69,10 @@ export class QuotaClimb {
     const expected = isWrite ? await this.rehearse() : await this.readReference();
     if (this.isSessionLost || (!isWrite && expected === undefined)) return;
     const before = await this.readContents();
-    for (const quotaBytes of quotas) {
-      const { record, result } = await this.execute(quotaBytes);
+    for (const [quotaBytes, next] of withNext(quotas)) {
+      // Its tables are read after each cancellation, which needs ample memory.
+      const retryQuotaBytes = before.length === 0 ? next : undefined;
+      const { record, result } = await this.execute(quotaBytes, this.limitUs, retryQuotaBytes);
       this.hasSucceeded = result !== undefined;
       if (result !== undefined) this.steps.push(await this.compared(record, result, expected));
       else if (record.ending === 'failed') this.steps.push(this.explained(record, expected));
@@ -76,7 +83,11 @@ export class QuotaClimb {
     }
   }
 
-  private async execute(quotaBytes: number, limitUs = this.limitUs): Promise<Outcome> {
+  private async execute(
+    quotaBytes: number,
+    limitUs: number,
+    retryQuotaBytes?: number,
+  ): Promise<Outcome> {
     const { server, session, statement } = this;
     const outcome = await executeUnderPressure(session, {
       sql: statement.sql,
@@ -84,10 +95,12 @@ export class QuotaClimb {
       nextQuotaBytes: AMPLE_QUOTA_BYTES,
       limitUs: Math.max(limitUs * (server.slowdown ?? 1), server.leastLimitUs ?? 0),
       isUnmeasured: true,
-      isRepeatedIfCancelled: statement.tables.length === 0,
+      retryQuotaBytes,
+      ...(quotaBytes === this.sessionQuotaBytes && { quotaSql: [] }),
       mayFailWith,
       send: () => session.digest(statement.sql, 'text', 0),
     });
+    this.sessionQuotaBytes = outcome.retryQuotaBytes ?? AMPLE_QUOTA_BYTES;
     // Nothing else kills it. A reader that notices the quota first reports it as a KILL.
     const isKilled = outcome.record.ending === 'failed' && hasKillError(outcome.record);
     const record = { ...outcome.record, ...(isKilled && { ending: 'cancelled' as const }) };
@@ -193,6 +206,15 @@ export class QuotaClimb {
       );
     return contents;
   }
+}
+
+function* withNext<T>(items: Iterable<T>): Generator<[item: T, next?: T]> {
+  let previous: [T] | undefined;
+  for (const item of items) {
+    if (previous) yield [...previous, item];
+    previous = [item];
+  }
+  if (previous) yield previous;
 }
 
 /** The first table that differs; negative if none does. */

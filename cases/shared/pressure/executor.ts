@@ -36,8 +36,11 @@ export interface PressuredStatement<Result> extends MeasuredStatement, TimeLimit
   readonly quotaSql?: readonly string[];
   /** The quota that the session gets afterwards instead; by default none. */
   readonly nextQuotaBytes?: number;
-  /** After a cancellation it runs again under another quota, which examines its session enough. */
-  readonly isRepeatedIfCancelled?: boolean;
+  /**
+   * If it is cancelled, it will run again under this quota, which the session then gets at once.
+   * That execution examines the session, so no other query does.
+   */
+  readonly retryQuotaBytes?: number | undefined;
   /** Whether an error is a correct response that has nothing to do with memory. */
   mayFailWith?(error: SqlError): boolean;
   /** Starts other work. Resolves to the function that ends it, and tells if it has hung. */
@@ -52,6 +55,8 @@ export interface PressureOutcome<Result> {
   readonly thrown?: unknown;
   readonly tookUs: number;
   readonly allocations?: number | undefined;
+  /** Present if the session has that quota now. */
+  readonly retryQuotaBytes?: number | undefined;
 }
 
 type Ending = Pick<
@@ -85,8 +90,8 @@ export async function executeUnderPressure<Result>(
   const isAnswered =
     result !== undefined || (thrown instanceof SqlError && response.event !== 'disconnect');
   const keepsTransaction = wasInTransaction && response.ending !== 'interrupted';
-  const isRepeated = statement.isRepeatedIfCancelled && response.ending === 'cancelled';
-  const nextStep = isRepeated ? { ...statement, quotaBytes: undefined } : statement;
+  const retryQuotaBytes = response.ending === 'cancelled' ? statement.retryQuotaBytes : undefined;
+  const nextStep = { ...statement, retryQuotaBytes };
   const next = isAnswered && (await examineSession(session, nextStep, keepsTransaction));
   const { allocations, wasForced, ...figures } = await readFigures();
   const reached = response.event ?? eventOf(statement, response, tookUs, wasForced);
@@ -101,7 +106,14 @@ export async function executeUnderPressure<Result>(
     ...(reached && { event: reached }),
   };
   const record = withExcuse({ ...seen, ending: endingByUsage(seen) }, connection, preparedUs);
-  return { record, ...(result !== undefined && { result }), thrown, tookUs, allocations };
+  return {
+    record,
+    ...(result !== undefined && { result }),
+    thrown,
+    tookUs,
+    allocations,
+    retryQuotaBytes,
+  };
 }
 
 /** A fault explains no timeout if the statement has had enough time since. */
@@ -162,7 +174,10 @@ export function endingOf(
   return { ending: quotaEnding(error, true) ?? (isAllowed ? 'interrupted' : 'failed'), error };
 }
 
-type NextStep = Pick<PressuredStatement<unknown>, 'quotaBytes' | 'nextQuotaBytes' | 'event'>;
+type NextStep = Pick<
+  PressuredStatement<unknown>,
+  'quotaBytes' | 'nextQuotaBytes' | 'retryQuotaBytes' | 'event'
+>;
 
 type SessionState = Pick<ExecutionRecord, 'session' | 'nextFailure'>;
 
@@ -185,7 +200,10 @@ async function sessionState(
   keepsTransaction: boolean,
   mayBeKilled = statement.event === 'time limit' || statement.event === 'server limit',
 ): Promise<SessionState> {
-  const { quotaBytes, nextQuotaBytes = NO_QUOTA, event } = statement;
+  const { quotaBytes, nextQuotaBytes = NO_QUOTA, retryQuotaBytes, event } = statement;
+  const stateIf = (isOpen: boolean | undefined): SessionState => ({
+    session: keepsTransaction && isOpen === false ? 'transaction ended' : 'usable',
+  });
   let sql = '';
   const noting: Pick<Session, 'execute'> = {
     execute: (text) => {
@@ -194,13 +212,13 @@ async function sessionState(
     },
   };
   try {
-    if (quotaBytes !== undefined) await setQuota(noting, nextQuotaBytes);
+    if (quotaBytes !== undefined) await setQuota(noting, retryQuotaBytes ?? nextQuotaBytes);
+    if (retryQuotaBytes !== undefined) return stateIf(session.observed.isInTransaction());
     if (event === 'time limit') await noting.execute('SET max_execution_time = 0');
     // Unlike SET, a query notices a kill signal that was left behind.
     if (quotaBytes !== undefined) await currentTs(noting);
     sql = 'COM_PING';
-    const isOpen = await session.observed.ping();
-    return { session: keepsTransaction && isOpen === false ? 'transaction ended' : 'usable' };
+    return stateIf(await session.observed.ping());
   } catch (error) {
     if (error instanceof ConnectionLost)
       return session.wasClosedByClient ? {} : { session: 'closed' };
