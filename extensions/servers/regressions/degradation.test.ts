@@ -47,7 +47,8 @@ function serverOf(model: Model): QuotaRepeater {
 }
 
 async function differences(build: Partial<Model>, base: Partial<Model> = {}): Promise<string[]> {
-  const scenario = { setup: [], settings: [], past: [], sql: 'SELECT 1', quotaBytes: 0 };
+  const past = base.buffer ? ['BEGIN'] : [];
+  const scenario = { setup: [], settings: [], past, sql: 'SELECT 1', quotaBytes: 0 };
   const found: ExecutionRecord[] = [];
   const sides = {
     build: serverOf({ ...HEALTHY, ...build }),
@@ -74,7 +75,7 @@ test('equal builds, a difference of a fifth, and a new spill are no degradation'
 
 test('a lost spill is named with its operator and the quota of the base', async () => {
   expect(await differences({ least: 16 })).toEqual([
-    'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 2.4 MiB',
+    'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 2.6 MiB',
   ]);
 });
 

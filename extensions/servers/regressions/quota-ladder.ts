@@ -123,10 +123,12 @@ export class QuotaLadder {
 
   /**
    * The quota under which the base just completes in memory. A query needs its peak, but the peak
-   * of a write leaves out its transaction's buffer, which counts against the quota too.
+   * of a transaction leaves out its buffer, and a statement without a plan may report none.
    */
   private async leastQuotaInMemory(): Promise<number | undefined> {
-    let lacksBytes = this.baselines.base.needBytes / Math.sqrt(PRECISION);
+    const { needBytes, scenario, plan } = this.baselines.base;
+    if (scenario.past.length === 0 && plan !== '') return needBytes * PRECISION;
+    let lacksBytes = needBytes / Math.sqrt(PRECISION);
     let fitsBytes = lacksBytes * PRECISION;
     const outcomeUnder = (quotaBytes: number) => this.outcome('base', { quotaBytes });
     for (let step = 0; ; step++) {
