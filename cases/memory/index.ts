@@ -61,7 +61,6 @@ import { proveProgress } from '../shared/client/case-client.ts';
 import { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
 import { executeWithRetry } from '../shared/statements/setup.ts';
-import { inRunningOrder } from './scripts/script-queue.ts';
 import { MemorySearch } from './search.ts';
 import type { SearchKind } from './search-profile.ts';
 import { SEARCH_LIVENESS_US, withLongerRounds } from './search-profile.ts';
@@ -92,9 +91,7 @@ export class MemoryCase implements Case {
     const profile = servers.length > 1 ? withLongerRounds(usual) : usual;
     const shared = new SharedSearch(ctx, profile);
     if (ctx.scripts)
-      shared.scripts.push(
-        ...inRunningOrder(ctx.scripts.scripts, new Choices(ctx.rng('memory-scripts'))),
-      );
+      shared.scripts.add(ctx.scripts.scripts, new Choices(ctx.rng('memory-scripts')));
     this.jobs = servers.map((server, at) => {
       const options = { process: at, processes: servers.length, node: at, spread: false };
       return new MemorySearch(new Client(ctx, options), server, profile, pauseUs, shared);

@@ -10,7 +10,7 @@ import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { linesOfAny } from '../../checker/contract/line-counts.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
-import { SCRIPT, type ScriptCounts } from '../../checker/contract/script-counts.ts';
+import { SCRIPT } from '../../checker/contract/script-counts.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { Choices } from '../shared/choices.ts';
@@ -34,8 +34,6 @@ import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { subjectsOf } from './operator-turns.ts';
 import { PressureSteps } from './pressure.ts';
 import { runProbes } from './probes.ts';
-import type { SqlScript } from './scripts/parse-script.ts';
-import { ScriptRun } from './scripts/script-run.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
@@ -109,7 +107,7 @@ export class MemorySearch extends CaseClient {
     }
     this.round = await this.newRound();
     await this.probe();
-    if (this.shared.scripts.length === 0)
+    if (this.shared.scripts.isEmpty)
       await this.runner.tables.prepare({
         setup: this.round.tables.setup,
         server: this.round.server,
@@ -136,7 +134,7 @@ export class MemorySearch extends CaseClient {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
     const fromUs = this.ctx.nowUs();
     if (this.isProbeDue) await this.probe().catch(ignoreFailure);
-    if (this.shared.scripts.length > 0) await this.runScripts(isOver, fromUs);
+    if (!this.shared.scripts.isEmpty) await this.runScripts(isOver, fromUs);
     let pauseUs = this.profile.delayUs ?? 0;
     let roundFromUs = this.ctx.nowUs();
     while (await this.pause(pauseUs, deadline)) {
@@ -163,26 +161,23 @@ export class MemorySearch extends CaseClient {
     }
   }
 
-  private async runScripts(isRunOver: () => boolean, fromUs: number): Promise<void> {
+  private runScripts(isOver: () => boolean, fromUs: number): Promise<void> {
     const { ctx, server, choices, runner, shared } = this;
-    const { scripts = [], limitUs = Number.POSITIVE_INFINITY } = ctx.scripts ?? {};
-    const { scriptLines: lineCounts } = shared;
-    const isOver = (): boolean => isRunOver() || ctx.nowUs() >= fromUs + limitUs;
-    const report = (record: ExecutionRecord): void => void this.report(record, ctx.nowUs());
-    const count = (value: ScriptCounts): void =>
-      this.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs: ctx.nowUs() });
-    if (shared.scripts.length === scripts.length) count({ given: scripts.length });
-    while (shared.scripts.length > 0 && !isOver()) {
-      const site = { server, choices, tables: runner.tables, lineCounts, report, isOver };
-      const counts = await new ScriptRun(shared.scripts.shift() as SqlScript, site)
-        .run()
-        .catch(ignoreFailure);
-      count(counts ?? { inPart: 1 });
-      if (counts !== undefined && this.damage.excess === undefined) continue;
-      runner.tables.reset();
-      this.damage = new Damage();
-      await ctx.sleepUs(RETRY_US);
-    }
+    const { limitUs = Number.POSITIVE_INFINITY } = ctx.scripts ?? {};
+    return shared.scripts.runOn({
+      server,
+      choices,
+      tables: runner.tables,
+      isOver: () => isOver() || ctx.nowUs() >= fromUs + limitUs,
+      report: (record) => void this.report(record, ctx.nowUs()),
+      count: (value) => this.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs: ctx.nowUs() }),
+      recover: async (hasFailed) => {
+        if (!hasFailed && this.damage.excess === undefined) return;
+        runner.tables.reset();
+        this.damage = new Damage();
+        await ctx.sleepUs(RETRY_US);
+      },
+    });
   }
 
   private async probe(): Promise<void> {

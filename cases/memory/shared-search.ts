@@ -1,10 +1,9 @@
-import { LineCounts } from '../../checker/contract/line-counts.ts';
 import type { CaseContext } from '../shared/case.ts';
 import { Choices } from '../shared/choices.ts';
 import { Aim } from './aim.ts';
 import { OperatorTurns } from './operator-turns.ts';
 import { Rotation } from './rotation.ts';
-import type { SqlScript } from './scripts/parse-script.ts';
+import { ScriptQueue } from './scripts/script-queue.ts';
 import type { SearchProfile } from './search-profile.ts';
 import { Steering } from './steering.ts';
 
@@ -19,10 +18,7 @@ export class SharedSearch {
   readonly rotation: Rotation;
   /** Absent on the simulation, whose many seeds meet every operator. */
   readonly turns: OperatorTurns | undefined;
-  /** Those that no job has begun. */
-  readonly scripts: SqlScript[] = [];
-  /** How many statements of those scripts have run each changed line. */
-  readonly scriptLines = new LineCounts();
+  readonly scripts = new ScriptQueue();
   private rounds = 0;
 
   constructor(ctx: Pick<CaseContext, 'rng' | 'isVirtual'>, { isBasic }: SearchProfile) {

@@ -1,7 +1,7 @@
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import type { Parameter } from '../../cluster/shared/datum.ts';
-import type { ScriptSet } from '../memory/scripts/script-queue.ts';
+import type { ScriptSet } from '../memory/scripts/script-set.ts';
 import type { SearchKind, SearchProfile } from '../memory/search-profile.ts';
 
 /** The part of a case's context that its target decides. */

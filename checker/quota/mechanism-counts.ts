@@ -195,7 +195,8 @@ export function summarizeMechanisms(table: MechanismTable | undefined): string |
   const subject = only
     ? `the mechanism ${only}`
     : `${held.length} of ${counted(all.length, 'mechanism')}`;
-  const broken = violated.length === 0 ? [] : [`${violated.join(' and ')} did not`];
+  const broken =
+    violated.length === 0 ? [] : [`${violated.join(', ').replace(/, (?!.*, )/, ' and ')} did not`];
   return [`${subject} held`, ...broken, ...others].join(', ');
 }
 

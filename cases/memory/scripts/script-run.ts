@@ -65,8 +65,6 @@ export interface ScriptSite {
   readonly server: ServerAccess;
   readonly tables: ScenarioTables;
   readonly choices: Choices;
-  /** Of the statements of all scripts. */
-  readonly lineCounts: LineCounts;
   report(record: ExecutionRecord): void;
   isOver(): boolean;
 }
@@ -88,6 +86,7 @@ export class ScriptRun {
   constructor(
     private readonly script: SqlScript,
     private readonly site: ScriptSite,
+    private readonly lineCounts: LineCounts,
   ) {}
 
   async run(): Promise<ScriptCounts> {
@@ -193,7 +192,7 @@ export class ScriptRun {
     { steps, hasSucceeded }: QuotaClimb,
     { sql, isWrite }: ScriptStatement,
   ): Pick<ExecutionRecord, 'scenario' | 'changedLines'> {
-    const { lineCounts } = this.site;
+    const { lineCounts } = this;
     const changedLines = linesOfAny(steps);
     lineCounts.add(changedLines);
     const line = lineCounts.rarest(changedLines);
@@ -244,7 +243,7 @@ export class ScriptRun {
     statement: ScriptStatement,
     again?: readonly number[],
   ): Promise<{ climb: QuotaClimb; connection: string }> {
-    const { server, choices, lineCounts } = this.site;
+    const { server, choices } = this.site;
     const session = await this.connect();
     const connection = session.observed.id;
     const climb = new QuotaClimb(server, session, statement, async (record) =>
@@ -252,7 +251,7 @@ export class ScriptRun {
     );
     const growthOf = (): readonly [number, number] => {
       const lines = linesOfAny(climb.steps);
-      return lines ? GROWTH.byRarity[lineCounts.rarityOf(lines)] : GROWTH.usual;
+      return lines ? GROWTH.byRarity[this.lineCounts.rarityOf(lines)] : GROWTH.usual;
     };
     await climb.climb(again ?? risingQuotas(choices, growthOf));
     if (climb.isSessionLost) this.disconnect();

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../base/usage-error.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
-import type { ScriptSet } from '../../../cases/memory/scripts/script-queue.ts';
+import type { ScriptSet } from '../../../cases/memory/scripts/script-set.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
 import { readScripts } from '../../../runner/settings/read-scripts.ts';
 import { changedFiles, INTEGRATION_TESTS, isTidbCheckout } from './checkout.ts';

@@ -31,10 +31,11 @@ import { type LabelledFinding, labelByScripts, type ScriptWork } from './by-scri
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
 import { isolatingStatements } from './isolating-statements.ts';
+import { rankOf, scriptsOf } from './label-order.ts';
 import { labelledResult } from './labelled-result.ts';
 import { withOneFindingPerDefect } from './one-finding-per-defect.ts';
 import { repeatRun, violationsIn } from './repeat-run.ts';
-import { explains, groupByDefect, type NeedsOf } from './same-defect.ts';
+import { explains, type NeedsOf } from './same-defect.ts';
 import type { SampledStatement, SearchSamples } from './samples.ts';
 import { type Sides, usingPairs } from './sides.ts';
 
@@ -186,27 +187,6 @@ class Comparison {
     );
   }
 
-  /**
-   * Each finding with its scripts. The candidates for one degradation are scripts of one finding,
-   * of which the first that is confirmed stays.
-   */
-  private scriptsOf(findings: readonly ContractFinding[]): ContractFinding[][] {
-    const groups = [
-      ...findings.filter((one) => !isDegradation(one)).map((one) => [one]),
-      ...groupByDefect(findings.filter(isDegradation), this.needsOf),
-    ];
-    return groups.map((own) => [...own, ...own.flatMap((one) => this.samples.furtherScripts(one))]);
-  }
-
-  /** If the time does not suffice, what is most likely a regression must have its label. */
-  private rankOf(script: ContractFinding, isOwn: boolean): number {
-    const reach = this.samples.reachOf(script);
-    const isKnown = withKnownDefect(script).knownDefect !== undefined;
-    if (!isKnown && reach !== 'none') return isOwn ? 0 : 1;
-    if (isOwn) return 2;
-    return reach === 'rare' ? 3 : 4;
-  }
-
   private async repeatScripts(): Promise<void> {
     const { request, samples } = this;
     const { dueMs = Infinity } = request.timeLimit ?? {};
@@ -230,13 +210,13 @@ class Comparison {
           const neededUs = leastShare * timeUs + ((due.length + candidates) * eachUs) / count;
           return clock.untilUs - nowUs() - Math.min(neededUs, mostShare * timeUs);
         };
-        const all = this.scriptsOf([...due, ...(await this.searchBoth(pairs, leftUs))]);
+        const all = scriptsOf([...due, ...(await this.searchBoth(pairs, leftUs))], samples);
         if (all.length > 0)
           request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
         const work: ScriptWork = {
           ...clock,
           pairs,
-          rankOf: (script, isOwn) => this.rankOf(script, isOwn),
+          rankOf: (script, isOwn) => rankOf(script, isOwn, samples),
           isExplained: (one) => this.isExplained(one),
           labelled: (one) => this.take(one),
         };

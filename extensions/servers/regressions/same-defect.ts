@@ -29,6 +29,10 @@ export function explains(
   const isAlike = symptomOf(first) === symptomOf(other);
   // A line that most statements run is no evidence by itself, because every defect has it.
   if (hasLine(its, own) && hasLine(own, its) && (own.isRare || isAlike)) return true;
+  const [measured, itsMeasured] = [first, other].map(
+    (one) => one.scenario?.onBase?.figure?.operator,
+  );
+  if (measured && itsMeasured && measured !== itsMeasured) return false;
   if (hasLine(its, own) && own.isRare && isAlike) return true;
   if (own.isRare && its.isRare && !hasLine(its, own) && !hasLine(own, its)) return false;
   const [operator = '', ...more] = own.operators;
