@@ -96,7 +96,7 @@ export class MemoryCase implements Case {
       const options = { process: at, processes: servers.length, node: at, spread: false };
       return new MemorySearch(new Client(ctx, options), server, profile, pauseUs, shared);
     });
-    await Promise.all(this.jobs.map((job) => setUpJob(job, servers.length === 1)));
+    await Promise.all(this.jobs.map((job) => setUpJob(job, servers.length > 1)));
   }
 
   async run(_ctx: CaseContext, deadline: Deadline): Promise<void> {
@@ -113,11 +113,11 @@ export class MemoryCase implements Case {
   }
 }
 
-async function setUpJob(job: MemorySearch, isAlone: boolean): Promise<void> {
+async function setUpJob(job: MemorySearch, hasOthers: boolean): Promise<void> {
   // Waits until the cluster serves requests.
   await executeWithRetry(job.client, 'BEGIN');
   job.client.close();
-  await job.setup(isAlone);
+  await job.setup(hasOthers);
 }
 
 async function finishJob(ctx: CaseContext, job: MemorySearch): Promise<void> {

@@ -96,22 +96,19 @@ export class MemorySearch extends CaseClient {
   /**
    * Creates the first tables before the faults begin. Without it, the first statement does.
    *
-   * @param isAlone whether it is the only job. Several have no faults, and wait for no probe.
+   * @param hasOthers whether the run has further jobs, and so no faults
    */
-  async setup(isAlone = true): Promise<void> {
+  async setup(hasOthers = false): Promise<void> {
+    const hasScripts = !this.shared.scripts.isEmpty;
     this.isProbeDue = this.roundNumber === 0;
-    if (!isAlone) {
-      // The settings of later rounds depend on the variables that the server has.
-      this.offers = await this.readOffers();
-      return;
-    }
-    this.round = await this.newRound();
-    await this.probe();
-    if (this.shared.scripts.isEmpty)
-      await this.runner.tables.prepare({
-        setup: this.round.tables.setup,
-        server: this.round.server,
-      });
+    // The settings of later rounds depend on the variables that the server has.
+    if (this.roundNumber > 0) this.offers = await this.readOffers();
+    // Scripts need none of these tables, and the other jobs can run theirs during the probes.
+    if (hasScripts && hasOthers) return;
+    const { tables, server } = await this.newRound();
+    this.round = { tables, server };
+    if (this.isProbeDue) await this.probe();
+    if (!hasScripts) await this.runner.tables.prepare({ setup: tables.setup, server });
     this.offers ??= await this.readOffers();
   }
 

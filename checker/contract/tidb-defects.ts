@@ -315,6 +315,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     },
   },
   {
+    signatures: ['worker panic: chunk.RowContainer.Close'],
+    description:
+      'A merge join that is cancelled while it opens panics when it is closed (master of February 2026).',
+    isNotSearched: true,
+    needs: { observed: /nil pointer dereference/, stack: /MergeJoinTable\)\.finish/ },
+  },
+  {
     signatures: ['worker panic: serialization.SerializeInterface'],
     description: 'JSON aggregates panic when they spill a NULL.',
     script: 'json-aggregate-null.sql',

@@ -247,7 +247,10 @@ export class ScriptRun {
     const session = await this.connect();
     const connection = session.observed.id;
     const climb = new QuotaClimb(server, session, statement, async (record) =>
-      again ? withAftermath(record, await server.aftermath(connection, record)) : record,
+      // Only the log has the stack of a panic, and the climb goes on after it.
+      again || record.ending === 'panicked'
+        ? withAftermath(record, await server.aftermath(connection, record))
+        : record,
     );
     const growthOf = (): readonly [number, number] => {
       const lines = linesOfAny(climb.steps);

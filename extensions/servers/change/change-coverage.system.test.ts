@@ -43,7 +43,11 @@ test(
   async () => {
     const { report, lines } = await runWith([1, 0]);
     expect(report.summary.base?.answer).toMatch(/^no regression/);
-    expect(lines).toEqual(['1 of 2 changed lines ran', 'did not run: a.go:8']);
+    expect(lines).toEqual([
+      '1 of 2 changed lines ran',
+      expect.stringMatching(/^the search was not aimed at them: /),
+      'did not run: a.go:8',
+    ]);
     expect(report.change?.[0]?.lines).toContainEqual({
       text: '+\trelease()',
       number: 8,
