@@ -32,15 +32,15 @@ import {
   determinedPart,
   kindOf,
   type StatementKind,
+  unfixesTime,
   withoutLeadingComments,
 } from './statement-kind.ts';
 
-/** With small chunks, small tables spill too. A fixed time makes NOW() deterministic. */
-const SETTINGS = [
-  'SET tidb_init_chunk_size = 1',
-  'SET tidb_max_chunk_size = 32',
-  'SET timestamp = 1700000000',
-];
+/** This makes NOW() deterministic, also after a script has returned to the server's clock. */
+const FIXED_TIME = 'SET timestamp = 1700000000';
+
+/** With small chunks, small tables spill too. */
+const SETTINGS = ['SET tidb_init_chunk_size = 1', 'SET tidb_max_chunk_size = 32', FIXED_TIME];
 
 /** A record without a violation keeps only so much of its statement. */
 const BRIEF_CHARACTERS = 200;
@@ -119,6 +119,7 @@ export class ScriptRun {
     if (kind === 'read' || kind === 'write') await this.pressure(sql, kind);
     else if (kind === 'unsupported') this.counts.unsupported++;
     else if (kind !== 'diagnostic' && sql !== '') await this.send(sql, kind);
+    if (unfixesTime(sql)) await this.send(FIXED_TIME, 'session');
   }
 
   /** A lost session takes its transaction and its temporary tables with it. */

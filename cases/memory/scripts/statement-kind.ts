@@ -57,6 +57,10 @@ export function kindOf(sql: string): StatementKind {
   return kind !== 'diagnostic' && UNSUPPORTED.test(sql) ? 'unsupported' : kind;
 }
 
+export function unfixesTime(sql: string): boolean {
+  return /^set\b.*\btimestamp\s*:?=\s*'?(?:default|0+(?:\.0*)?(?![\d.]))/is.test(sql);
+}
+
 /** A correct server may return other rows for these, because of its state or the order of rows. */
 const NONDETERMINISTIC = new RegExp(
   [

@@ -35,7 +35,7 @@ import {
 import { failureText, ignoreFailure } from '../../../cases/shared/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
-import { asReference } from '../../../checker/contract/scenario-sql.ts';
+import { asReference, quotaSteps } from '../../../checker/contract/scenario-sql.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import {
@@ -237,10 +237,11 @@ export class ScriptRunner {
     );
     const { record } = responses.outcome;
     if (record.session === undefined || record.session === 'closed') return record;
-    let sql = '';
+    let [sql, isLifted] = ['', false];
     try {
       for (const step of steps.slice(at).filter(({ role }) => role !== 'pressure')) {
         sql = this.tables.unnamed(step.sql);
+        isLifted ||= quotaSteps(repro.scenario).after.includes(sql);
         await send(step);
       }
       return record;
@@ -250,8 +251,8 @@ export class ScriptRunner {
       // A kill that was aimed at the statement may arrive just after its end, and hit the next.
       const { event } = repro.scenario;
       const mayBeKilled = event === 'time limit' || event === 'server limit';
-      // The step that counts a write's rows still runs under the quota.
-      const isLimited = isCancellation(error) && repro.kind === 'wrong result';
+      // The step that counts a write's rows still runs under the quota, and so may ROLLBACK.
+      const isLimited = isCancellation(error) && !isLifted;
       if (mayBeKilled || isLimited) return record;
       return { ...record, session: 'unusable', nextFailure: { sql, error: failureText(error) } };
     }
