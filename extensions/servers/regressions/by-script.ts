@@ -1,8 +1,10 @@
 /** Labels findings by executing their scripts on both builds, without faults. */
+
 import { sum } from 'simple-statistics';
 import { groupBy } from '../../../base/group-by.ts';
 import { formatSize } from '../../../base/size.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
+import { isDegradation } from '../../../checker/contract/degradation.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { Label } from '../../../rules/label.ts';
@@ -151,8 +153,10 @@ class ScriptTest {
     if (typeof baselines.base === 'string')
       return this.onBuildAlone(baselines.build, baselines.base);
     const fromUs = work.nowUs();
-    // Restarts take most of the time, and this finding cannot become a regression of its own.
-    let restartAfter = work.isExplained?.(this.finding) ? Infinity : FAILURES_BEFORE_RESTART;
+    // Restarts take most of the time, and an explained finding is no regression of its own. But the
+    // figures of a degradation do differ between two processes of one build.
+    const needsRestarts = isDegradation(this.finding) || !work.isExplained?.(this.finding);
+    let restartAfter = needsRestarts ? FAILURES_BEFORE_RESTART : Infinity;
     while (decisionOf(rates, scripts) === undefined && !work.stopping()) {
       const side = nextSide(rates);
       const spentUs = work.nowUs() - fromUs;

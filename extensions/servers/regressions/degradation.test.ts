@@ -71,6 +71,8 @@ test('equal builds, a difference of a fifth, and a new spill are no degradation'
   expect(await differences({})).toEqual([]);
   expect(await differences({ sort: 17, least: 2.4 })).toEqual([]);
   expect(await differences({}, { least: 16 })).toEqual([]);
+  // Readers vary more between two servers than operators do.
+  expect(await differences({ reader: 3 })).toEqual([]);
 });
 
 test('a lost spill is named with its operator and the quota of the base', async () => {

@@ -39,6 +39,19 @@ const MARGINS = {
 } satisfies Record<string, Partial<Record<BaseFigure['name'], Margins>>>;
 
 /**
+ * What a reader holds depends on the timing and the regions of each server. It is part of the peak
+ * of the whole statement too.
+ */
+const OF_READERS: Margins = {
+  more: [[1.6, 64 * KIB]],
+  less: [
+    [1.6, 64 * KIB],
+    [2, KIB / 2],
+  ],
+};
+const READER = /Reader$|^Index(?:LookUp|Merge)$/;
+
+/**
  * The clearest difference that every execution on the build has to every one on the base. That of an
  * operator comes first, because it names the cause.
  *
@@ -50,8 +63,15 @@ export function differingFigure(pairs: readonly Sides<ExecutionRecord>[]): BaseF
     .map(comparableOutcomeOf);
   if (outcome === undefined || others.some((other) => other !== outcome)) return undefined;
   const margins: Partial<Record<BaseFigure['name'], Margins>> = MARGINS[outcome];
-  const differenceIn = (subject: Subject): BaseFigure[] =>
-    clearDifference(pairs, subject, margins[subject.name]);
+  const differenceIn = (subject: Subject): BaseFigure[] => {
+    const { name, operator } = subject;
+    const hasReader = name === 'memory' && (operator === undefined || READER.test(operator));
+    return clearDifference(
+      pairs,
+      subject,
+      outcome === 'completed' && hasReader ? OF_READERS : margins[name],
+    );
+  };
   const ofOperators = Object.keys(pairs[0]?.base.accounting?.operatorBytes ?? {})
     .flatMap((operator) => differenceIn({ name: 'memory', operator }))
     .sort((a, b) => Math.abs(b.limit - b.value) - Math.abs(a.limit - a.value));
