@@ -1,11 +1,16 @@
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { worstFirst } from '../../../checker/contract/finding.ts';
-import { seenSignatures } from '../../../checker/contract/known-defects.ts';
+import { seenSignatures, withKnownDefect } from '../../../checker/contract/known-defects.ts';
 import type { Label } from '../../../rules/label.ts';
 import type { Labels } from './labelled-result.ts';
 import { groupByDefect, type NeedsOf } from './same-defect.ts';
 
 type Labelled = Pick<Labels, 'findings' | 'labels'>;
+
+/** A change often makes an old defect of TiDB more likely too, which must not hide what is new. */
+function isKnown(finding: ContractFinding): number {
+  return Number(withKnownDefect(finding).knownDefect !== undefined);
+}
 
 /** The worst regression of each defect stands for its others, and names its rarest changed line. */
 export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labelled {
@@ -18,7 +23,7 @@ export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labe
   const regressions = given.findings.filter(({ name }) => labels.get(name)?.name === 'regression');
   for (const group of groupByDefect(regressions, needsOf)) {
     const { rarestLine, isRare } = needsOf(group[0]);
-    const [worst, ...others] = group.sort(worstFirst);
+    const [worst, ...others] = group.sort((a, b) => isKnown(a) - isKnown(b) || worstFirst(a, b));
     if (isRare) extend(worst, `it runs ${rarestLine}`);
     if (others.length === 0) continue;
     for (const other of others) extend(other, `part of ${worst.signature}`, { partOf: worst.name });

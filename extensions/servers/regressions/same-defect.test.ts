@@ -65,3 +65,13 @@ test('without coverage, the operator decides', () => {
   expect(findingsOf(leak(['Sort']), hang(['Sort']))).toHaveLength(1);
   expect(findingsOf(leak(['Sort']), leak(['CTE']))).toHaveLength(2);
 });
+
+test('a known defect of TiDB does not name the finding, even if it is worse', () => {
+  const lines = [COMMON, 'batch.go:7'];
+  const stack = 'github.com/pingcap/tidb/pkg/session.appendNewJob\n\tnontransactional.go:1';
+  const panics = [{ message: 'connection running loop panic', value: '[executor:8175]', stack }];
+  const known: ExecutionRecord = { ...PLAIN, ending: 'disconnected', panics, changedLines: lines };
+  expect(findingsOf(known, leak(['CTE'], lines))).toEqual([
+    ['leak: temporary files in CTE', 'session panic: session.appendNewJob'],
+  ]);
+});
