@@ -87,6 +87,7 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
     ['observed', <span class="invalid">{observed}</span>],
     sql !== '' && ['statement', <code>{sql}</code>],
     finding.label !== undefined && ['base', describeLabel(finding.label)],
+    finding.alsoSeenAs !== undefined && ['also seen as', finding.alsoSeenAs.join('; ')],
     trigger !== undefined && ['trigger', trigger],
     knownDefect !== undefined && ['known as', knownDefect.description],
     ['repeat', <code>{repeat}</code>],
