@@ -49,7 +49,7 @@ function bytesByOperator({ columns, rows }: QueryResult): Record<string, number>
     const [operator] = /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(cell('id')) ?? [];
     if (operator === undefined || cell('task') !== 'root') continue;
     const [amount, unit = ''] = cell('memory').split(' ');
-    const bytes = UNITS.includes(unit) ? Number(amount) * 1024 ** UNITS.indexOf(unit) : 0;
+    const bytes = UNITS.includes(unit) ? Number(amount) * 2 ** (10 * UNITS.indexOf(unit)) : 0;
     sums[operator] = (sums[operator] ?? 0) + Math.round(bytes);
   }
   return sums;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { systemProgram } from '../../../testing/programs/system-package.ts';
+import { MissingProgram, systemProgram } from '../../../testing/programs/system-package.ts';
 import type { LiveCounters } from '../process/live-counters.ts';
 import type { Change } from './checkout.ts';
 import { locateCounters } from './locate-counters.ts';
@@ -44,45 +44,47 @@ const CHANGE: Change = {
   ),
 };
 
-test.runIf(process.platform === 'linux')(
-  'each request shows the changed lines that it has run, and they stay covered',
-  async () => {
-    const go = systemProgram('go', 'golang-go');
-    const env = { CGO_ENABLED: '1', CC: systemProgram('gcc', 'gcc') };
-    const cwd = mkdtempSync(join(tmpdir(), 'wavetank-counters-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const [binary, folder] = [join(cwd, 'server'), join(cwd, 'coverage')];
-    mkdirSync(folder);
-    writeFileSync(join(cwd, 'go.mod'), `module ${MODULE}\n\ngo 1.20\n`);
-    writeFileSync(join(cwd, 'a.go'), SOURCE);
-    await execa(go, ['build', '-cover', '-ldflags=-linkmode=external', '-o', binary], { cwd, env });
+test('each request shows the changed lines that it has run, and they stay covered', async () => {
+  if (process.platform !== 'linux') throw new MissingProgram('/proc: run this test on Linux');
+  const go = systemProgram('go', 'golang-go');
+  const env = { CGO_ENABLED: '1', CC: systemProgram('gcc', 'gcc') };
+  const cwd = mkdtempSync(join(tmpdir(), 'wavetank-counters-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const [binary, folder] = [join(cwd, 'server'), join(cwd, 'coverage')];
+  mkdirSync(folder);
+  writeFileSync(join(cwd, 'go.mod'), `module ${MODULE}\n\ngo 1.20\n`);
+  writeFileSync(join(cwd, 'a.go'), SOURCE);
+  await execa(go, ['build', '-cover', '-ldflags=-linkmode=external', '-o', binary], { cwd, env });
 
-    const server = execa(binary, { env: { GOCOVERDIR: folder } });
-    onTestFinished(() => void server.kill());
-    const responses = server.iterable();
-    const request = async (size: string): Promise<void> => {
-      server.stdin.write(`${size}\n`);
-      await responses.next();
-    };
-    await request('small');
-    const counters = (await locateCounters(CHANGE, binary, folder, 120_000)) as LiveCounters;
-    const take = () => counters.take(server.pid as number);
-    expect([take(), take()]).toEqual([['a.go:20'], []]);
-    await request('large');
-    expect(take()).toEqual(['a.go:18']);
-    await request('large');
-    expect(take()).toEqual(['a.go:18']);
-    expect(counters.take(process.pid)).toBeUndefined();
+  const server = execa(binary, { env: { GOCOVERDIR: folder } });
+  onTestFinished(() => void server.kill());
+  const responses = server.iterable();
+  const request = async (size: string): Promise<void> => {
+    server.stdin.write(`${size}\n`);
+    await responses.next();
+  };
+  await request('small');
+  const counters = (await locateCounters(CHANGE, binary, folder, 120_000)) as LiveCounters;
+  const take = () => counters.take(server.pid as number);
+  expect([take(), take()]).toEqual([['a.go:20'], []]);
+  await request('large');
+  expect(take()).toEqual(['a.go:18']);
+  await request('large');
+  expect(take()).toEqual(['a.go:18']);
+  const otherProgram = execa('sleep', ['60'], { reject: false });
+  expect([otherProgram.pid as number, process.pid].map((pid) => counters.take(pid))).toEqual([
+    undefined,
+    undefined,
+  ]);
+  otherProgram.kill();
 
-    server.stdin.end();
-    await server;
-    await execa(go, ['tool', 'covdata', 'textfmt', `-i=${folder}`, '-o=profile'], { cwd });
-    const blocks = parseProfile(readFileSync(join(cwd, 'profile'), 'utf8')).get(`${MODULE}/a.go`);
-    expect(blocks?.filter(({ from }) => from >= 16).map(({ hasRun }) => hasRun)).toEqual([
-      true,
-      true,
-      true,
-    ]);
-  },
-  300_000,
-);
+  server.stdin.end();
+  await server;
+  await execa(go, ['tool', 'covdata', 'textfmt', `-i=${folder}`, '-o=profile'], { cwd });
+  const blocks = parseProfile(readFileSync(join(cwd, 'profile'), 'utf8')).get(`${MODULE}/a.go`);
+  expect(blocks?.filter(({ from }) => from >= 16).map(({ hasRun }) => hasRun)).toEqual([
+    true,
+    true,
+    true,
+  ]);
+}, 300_000);

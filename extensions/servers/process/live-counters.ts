@@ -4,8 +4,10 @@
  * has an array of 32-bit words: its number of blocks, its package, its index, and a counter for each
  * block. Source: Go's `internal/coverage/defs.go`.
  */
-import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+
+import { closeSync, readSync, writeSync } from 'node:fs';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { openOwnMemory } from '../../../runner/store/claim/own-memory.ts';
 
 export const WORD_BYTES = 4;
 export const HEADER_WORDS = 3;
@@ -39,7 +41,7 @@ export class LiveCounters {
   /** The changed lines that have run since the last call; undefined if the memory is unreadable. */
   take(pid: number): string[] | undefined {
     return ifPossible(() => {
-      const memory = openSync(`/proc/${pid}/mem`, 'r+');
+      const memory = openOwnMemory(pid);
       try {
         const [bytes] = wordsAt(memory, this.landmark.address, 1);
         if (bytes !== this.landmark.bytes) return undefined;
