@@ -5,7 +5,6 @@ import { groupBy } from '../../base/group-by.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Label } from '../../rules/label.ts';
 import type { Violation } from '../../rules/violation.ts';
-import { NEW } from '../failures/novelty.ts';
 import type { BaseComparison, ComparedBuilds } from '../model/base-comparison.ts';
 import type { MarkedDiff } from '../model/change-coverage.ts';
 import { joined } from '../terminal/terminal.ts';
@@ -54,7 +53,7 @@ export function comparisonOf(
     findingsAre(unlabelled, 'not compared'),
     findingsAre(
       inherited,
-      newInherited.length > 0 ? `inherited, ${count(newInherited.length)} ${NEW}` : 'inherited',
+      newInherited.length > 0 ? `inherited, ${count(newInherited.length)} new` : 'inherited',
     ),
     findingsAre(unconfirmed - failing, 'unconfirmed'),
     incomplete !== undefined && 'the comparison is incomplete',
