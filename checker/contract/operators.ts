@@ -30,10 +30,15 @@ const SPILLING: readonly string[] = ['HashAgg', 'Sort', 'TopN', ...CONTAINER_USE
 /** Nearly every plan has these. */
 const UBIQUITOUS = /^(?:Projection|Selection|TableReader|IndexReader)$/;
 
+/** The operator of a line of a plan, without its indentation and its number. */
+export function operatorOf(line: string): string | undefined {
+  return /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(line)?.[0];
+}
+
 /** The operators of a plan that run in TiDB and hold memory, in the order of the list above. */
 export function operatorsIn(plan: string): string[] {
   const atRoot = plan.split('\n').filter((line) => /\sroot\b/.test(line));
-  const names = new Set(atRoot.map((line) => /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(line)?.[0]));
+  const names = new Set(atRoot.map(operatorOf));
   return [...MEMORY_OPERATORS, ...RARE_OPERATORS].filter((name) => names.has(name));
 }
 

@@ -1,4 +1,5 @@
 import { type ExecutionRecord, withAccounting } from '../../../checker/contract/execution.ts';
+import { operatorOf } from '../../../checker/contract/operators.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 
 /**
@@ -46,7 +47,7 @@ function bytesByOperator({ columns, rows }: QueryResult): Record<string, number>
   const sums: Record<string, number> = {};
   for (const row of rows) {
     const cell = (column: string): string => String(row[columns.indexOf(column)]);
-    const [operator] = /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(cell('id')) ?? [];
+    const operator = operatorOf(cell('id'));
     if (operator === undefined || cell('task') !== 'root') continue;
     const [amount, unit = ''] = cell('memory').split(' ');
     const bytes = UNITS.includes(unit) ? Number(amount) * 2 ** (10 * UNITS.indexOf(unit)) : 0;
