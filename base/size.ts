@@ -17,3 +17,11 @@ export function formatByteSize(bytes: number): string {
   const unit = BYTE_UNITS.find(([, size]) => bytes % size === 0);
   return unit === undefined ? String(bytes) : `${bytes / unit[1]}${unit[0]}`;
 }
+
+/** The size at the start of a log field or a plan's cell. TiDB's KB and TiFlash's KiB are equal. */
+export function parseTidbSize(text: string): number | undefined {
+  const [, number, unit = ''] = /^\s*(\d+(?:\.\d+)?)\s*(?:([KMGT])i?B)?/.exec(text) ?? [];
+  if (number === undefined) return undefined;
+  const [, bytes = 1] = BYTE_UNITS.find(([name]) => name === `${unit}B`) ?? [];
+  return Math.round(Number(number) * bytes);
+}

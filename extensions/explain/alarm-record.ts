@@ -1,7 +1,7 @@
 import { counted } from '../../base/counted.ts';
+import { parseTidbSize } from '../../base/size.ts';
 import { span } from '../../base/virtual-time.ts';
 import { bytes } from '../../reports/wording/wording.ts';
-import { parseBytes } from '../../runner/logs/log-entry.ts';
 import type { Incident } from './incident.ts';
 
 /** The file `running_sql` that TiDB writes at a memory alarm: its statements, the largest first. */
@@ -51,7 +51,7 @@ export function alarmRecordIncident(lines: readonly string[]): Incident {
 }
 
 function lineOf(fields: ReadonlyMap<string, string>): [label: string, text: string] {
-  const held = parseBytes(fields.get('mem_max') ?? '');
+  const held = parseTidbSize(fields.get('mem_max') ?? '');
   const seconds = Number.parseFloat(fields.get('cost_time') ?? '');
   const quota = Number(fields.get('tidb_mem_quota_query'));
   const connection = fields.get('conn') ?? fields.get('conn_id');

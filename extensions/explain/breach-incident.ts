@@ -1,9 +1,9 @@
 import { count, counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
+import { parseTidbSize } from '../../base/size.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/terminal/terminal.ts';
 import { bytes } from '../../reports/wording/wording.ts';
-import { parseBytes } from '../../runner/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
@@ -97,7 +97,7 @@ function causeOf(breach: LoggedBreach): string {
   const sizes: Partial<Record<ReachedLimit, number | undefined>> = {
     quota: breach.quota,
     server: breach.serverLimit,
-    tiflash: parseBytes(tiflash ?? ''),
+    tiflash: parseTidbSize(tiflash ?? ''),
   };
   const size = sizes[limit] ?? 0;
   return size > 0 ? `${CAUSES[limit]} (${bytes(size)})` : CAUSES[limit];

@@ -1,3 +1,4 @@
+import { parseTidbSize } from '../../base/size.ts';
 import { epochMsIn, timeIn } from './log-time.ts';
 
 /**
@@ -80,7 +81,7 @@ export class LogEntry {
 
   /** A size in bytes, from a field such as `"1024 Bytes (1 KB)"` or `"1.5 GB"`. */
   bytes(name: string): number | undefined {
-    return parseBytes(this.text(name) ?? '');
+    return parseTidbSize(this.text(name) ?? '');
   }
 
   /** Whether a pattern occurs anywhere in it. */
@@ -218,11 +219,4 @@ export function unescaped(word: string): string {
 /** A text without any whitespace. */
 export function withoutSpaces(text: string): string {
   return /\s/.test(text) ? text.replace(/\s+/g, '') : text;
-}
-
-/** The size at the start of a text. TiDB's KB and TiFlash's KiB are both 1024 bytes. */
-export function parseBytes(text: string): number | undefined {
-  const [, number, unit = ''] = /^\s*(\d+(?:\.\d+)?)\s*(?:([KMGT])i?B)?/.exec(text) ?? [];
-  if (number === undefined) return undefined;
-  return Math.round(Number(number) * 1024 ** (unit === '' ? 0 : 'KMGT'.indexOf(unit) + 1));
 }

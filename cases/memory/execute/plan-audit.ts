@@ -1,3 +1,4 @@
+import { parseTidbSize } from '../../../base/size.ts';
 import { type ExecutionRecord, withAccounting } from '../../../checker/contract/execution.ts';
 import { operatorOf } from '../../../checker/contract/operators.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
@@ -14,9 +15,6 @@ const ALWAYS_TRACKED: readonly string[] = ['Sort', 'TopN', 'HashAgg', 'HashJoin'
  * tracker of its own, and EXPLAIN ANALYZE shows only one, which may have had no rows.
  */
 const REPEATS_INPUT: readonly string[] = ['Apply', 'Shuffle', 'CTE'];
-
-/** The units of `FormatBytes` in TiDB's `util/memory`. */
-const UNITS = ['Bytes', 'KB', 'MB', 'GB'];
 
 /** The record of EXPLAIN ANALYZE on a real TiDB, with the memory that its operators show. */
 export function withPlanAudit(
@@ -49,9 +47,7 @@ function bytesByOperator({ columns, rows }: QueryResult): Record<string, number>
     const cell = (column: string): string => String(row[columns.indexOf(column)]);
     const operator = operatorOf(cell('id'));
     if (operator === undefined || cell('task') !== 'root') continue;
-    const [amount, unit = ''] = cell('memory').split(' ');
-    const bytes = UNITS.includes(unit) ? Number(amount) * 2 ** (10 * UNITS.indexOf(unit)) : 0;
-    sums[operator] = (sums[operator] ?? 0) + Math.round(bytes);
+    sums[operator] = (sums[operator] ?? 0) + (parseTidbSize(cell('memory')) ?? 0);
   }
   return sums;
 }
