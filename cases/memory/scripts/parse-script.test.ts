@@ -11,6 +11,13 @@ test('a semicolon in a string, a name or a comment ends no statement', () => {
   });
 });
 
+test('a no-break space is a space, except in quotes', () => {
+  const text = "SELECT /* it's */ 'a b', `c d` -- e\nFROM t; ".replaceAll(' ', '\u00a0');
+  expect(parseScript({ name: 'a.sql', text }).statements).toEqual([
+    "SELECT /* it's */ 'a\u00a0b', `c\u00a0d` -- e\nFROM t",
+  ]);
+});
+
 test('directives for the output are ignored, and others are counted with other connections', () => {
   const text = `--error 1062
 insert into t values (1);

@@ -26,6 +26,7 @@ const LINE = /[^\n]*/y;
 const BLANK = /\s*/y;
 const DIRECTIVE = /^(--\s*)?([a-z_]+)(?![\w$])\s*(.*)/is;
 const OPAQUE = String.raw`'[^'\\]*(?:\\.[^'\\]*)*'|"[^"\\]*(?:\\.[^"\\]*)*"|\x60[^\x60]*\x60|/\*.*?\*/|(?:#|--\s)[^\n]*`;
+const OPAQUE_OR_NO_BREAK = new RegExp(`${OPAQUE}|\u00a0`, 'gs');
 
 export function parseScript({ name, text }: Pick<SqlScript, 'name' | 'text'>): ParsedScript {
   const isMysqltest = name.endsWith('.test');
@@ -47,10 +48,17 @@ export function parseScript({ name, text }: Pick<SqlScript, 'name' | 'text'>): P
       if (command.includes('connect'))
         isOnDefault = command === 'disconnect' || /^default\b/.test(argument);
     } else if (isLine || OF_OUTPUT.test(command) || piece.trim() === '') continue;
-    else if (isOnDefault) statements.push(piece.trim());
+    else if (isOnDefault) statements.push(withPlainSpaces(piece.trim()));
     else unsupported++;
   }
   return { statements, unsupported };
+}
+
+/** SQL from a web page has no-break spaces, which TiDB does not parse. In quotes they are data. */
+function withPlainSpaces(sql: string): string {
+  return sql.replaceAll(OPAQUE_OR_NO_BREAK, (part) =>
+    /^['"`]/.test(part) ? part : part.replaceAll('\u00a0', ' '),
+  );
 }
 
 /** mysqltest ends the command with the old delimiter, which MySQL's client does not. */
