@@ -84,6 +84,32 @@ test.each([
 });
 
 test.each([
+  ['may be cancelled under the quota of its session', {}, []],
+  [
+    'must succeed after the quota of a hint',
+    { quotaSource: 'SET_VAR' },
+    ['session panic: next statement failed'],
+  ],
+] as const)('the ROLLBACK after a statement %s', async (_, source, signatures) => {
+  const { port, source: served } = await server([], 'v8.5.0', 'SELECT 1');
+  const pressed = new WeakSet<object>();
+  const cancelsRollback: Misbehaviour['act'] = ({ sql, session, send }) => {
+    if (sql.includes('tidb_mem_quota_query = 1048576')) pressed.add(session);
+    if (sql !== 'ROLLBACK' || !pressed.delete(session)) return send(sql);
+    return Promise.reject(new SqlError(8175, 'Your query has been cancelled'));
+  };
+  spoilServed(served, { act: cancelsRollback }, /./);
+  const finding = findingWith({ past: ['BEGIN'], ...source }, { signature: 'other', kind: 'leak' });
+  const where = { target: `mysql://root@127.0.0.1:${port}/test` };
+  const { others } = await FindingRepeater.using(
+    where,
+    { say() {}, stopping: () => false },
+    (one) => one.repeat(finding),
+  );
+  expect(others).toEqual(signatures);
+});
+
+test.each([
   [{ protocol: 'prepared' }, /^3 rows, checksum/],
   [{ event: 'slow reader', eventAt: 10, sql: "SELECT a, 'é\\n' FROM t" }, /^3 rows, checksum/],
   [{ event: 'KILL', eventAt: 300, sql: 'SELECT a FROM t WHERE slow' }, /ERROR: .*interrupted/],

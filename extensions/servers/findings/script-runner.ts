@@ -237,11 +237,14 @@ export class ScriptRunner {
     );
     const { record } = responses.outcome;
     if (record.session === undefined || record.session === 'closed') return record;
-    let [sql, isLifted] = ['', false];
+    const { after } = quotaSteps(repro.scenario);
+    // The quota of a hint ends with its statement.
+    let isLifted = after.length === 0;
+    let sql = '';
     try {
       for (const step of steps.slice(at).filter(({ role }) => role !== 'pressure')) {
         sql = this.tables.unnamed(step.sql);
-        isLifted ||= quotaSteps(repro.scenario).after.includes(sql);
+        isLifted ||= after.includes(sql);
         await send(step);
       }
       return record;
