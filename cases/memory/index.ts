@@ -7,6 +7,8 @@
  *         ▲                       ▲           │
  *         └───── steering.ts ── pressure.ts ◀─┘
  *
+ * `search.ts` chooses each statement, and `statement-pressure.ts` executes it repeatedly.
+ *
  * Only one statement runs at a time, and each execution uses a new connection. So whatever appears
  * in the server's log, temporary storage or goroutines belongs to that execution. Transactions are
  * rolled back, so the tables never change. A *scenario* is the list of steps that repeats one

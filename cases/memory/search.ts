@@ -1,11 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import {
-  EXECUTION,
-  type ExecutionRecord,
-  hasResult,
-  isBreaching,
-  wroteToDisk,
-} from '../../checker/contract/execution.ts';
+import { EXECUTION, type ExecutionRecord, isBreaching } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { linesOfAny } from '../../checker/contract/line-counts.ts';
@@ -20,43 +14,28 @@ import type { Deadline } from '../shared/client/deadline.ts';
 import { ignoreFailure } from '../shared/responses.ts';
 import { Attributor } from './execute/attributor.ts';
 import { Damage } from './execute/damage.ts';
-import {
-  comparePlans,
-  type ExecutedScenario,
-  type ExplainedScenario,
-  type Pressure,
-  type ReferenceExecution,
-  ScenarioRunner,
-} from './execute/scenario-runner.ts';
-import { isMultiplied } from './generate/joins.ts';
+import { comparePlans, type ExplainedScenario, ScenarioRunner } from './execute/scenario-runner.ts';
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
-import { subjectsOf } from './operator-turns.ts';
-import { PressureSteps } from './pressure.ts';
 import { runProbes } from './probes.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
 import { SharedSearch } from './shared-search.ts';
+import { STATEMENT_LIMIT_US, StatementPressure } from './statement-pressure.ts';
 import { StorageEdge } from './storage-edge.ts';
-
-/** No statement takes more of the run than this, and one that needs half of it once is skipped. */
-const STATEMENT_LIMIT_US = 10 * SECOND_US;
 
 const RETRY_US = SECOND_US / 2;
 
 /** The most statements that a search adds at its end in order to exceed a quota. */
 const EXTRA_STATEMENTS = 5;
 
-/** Executions of a statement that approaches a full storage. */
-const STORAGE_STEPS = 7;
-
 interface Round {
   readonly tables: Tables;
   readonly server: ServerSettings;
 }
 
-/** One job of a search: it generates statements, and executes each under many kinds of pressure. */
+/** One job of a search: it generates tables and statements, and records their executions. */
 export class MemorySearch extends CaseClient {
   private readonly choices: Choices;
   private readonly runner: ScenarioRunner;
@@ -244,8 +223,9 @@ export class MemorySearch extends CaseClient {
         tmpStorageQuotaBytes && !isBasic && !this.server.resizesStorage && !choices.oneIn(3);
       const input = isSliced ? { ...tables, large: sliceOf(tables) } : tables;
       const generator = { choices, tables: input, hasFullSql, lacksSavepoints, isSmall, isBasic };
+      const pressure = this.pressureOn(tables, this.offers, isOver);
       if (!isBasic) scenario = rotation.next(generator, this.offers.variables, server);
-      if (scenario !== undefined) return await this.searchVariant(scenario, isOver);
+      if (scenario !== undefined) return await this.searchVariant(scenario, pressure);
       const { variables } = this.offers;
       const chosen = await this.chooseStatement(
         () => generateScenario(generator, variables, server),
@@ -260,9 +240,9 @@ export class MemorySearch extends CaseClient {
       const { sql } = reference.scenario;
       if (isSliced && withLargeRows(sql, 0) !== sql) {
         const edge = new StorageEdge(choices, tmpStorageQuotaBytes, tables.rows);
-        await this.approachFullStorage(reference, edge, isOver);
-      } else await this.applyPressure(reference, isOver);
-      await this.followAim(reference, isOver);
+        await pressure.approachFullStorage(reference, edge);
+      } else await pressure.apply(reference);
+      await pressure.followAim(reference, this.changedLines);
       return true;
     } catch (thrown) {
       // A statement may also kill the server while it is planned, or long after its end.
@@ -301,140 +281,42 @@ export class MemorySearch extends CaseClient {
   }
 
   /** Compares a query with an equivalent one, and then with itself under falling quotas. */
-  private async searchVariant(variant: Scenario, isOver: () => boolean): Promise<boolean> {
+  private async searchVariant(variant: Scenario, pressure: StatementPressure): Promise<boolean> {
     const { ctx } = this;
     const { referenceSql = variant.sql, ...scenario } = variant;
     let invokedAtUs = ctx.nowUs();
-    const other = await this.referenceOf({ ...scenario, sql: referenceSql });
+    const other = await pressure.referenceOf({ ...scenario, sql: referenceSql });
     this.report(other.record, invokedAtUs);
     invokedAtUs = ctx.nowUs();
-    const reference = await this.referenceOf(scenario);
+    const reference = await pressure.referenceOf(scenario);
     this.report(comparePlans(reference, other), invokedAtUs);
     if (reference.observed.result === undefined) return false;
-    const steps = this.stepsFor(reference);
-    for (const pressure of steps.falling()) {
-      if (isOver()) return true;
-      const executed = await this.execute(reference, pressure);
-      if (executed.record.ending === 'hung') return true;
-      if (!hasResult(executed.record)) break;
-      steps.learn(executed);
-    }
-    await this.execute(reference, steps.forKill());
-    await this.followAim(reference, isOver);
+    if (await pressure.lowerQuota(reference))
+      await pressure.followAim(reference, this.changedLines);
     return true;
   }
 
-  /** A statement that has run rare lines of the change gets more kinds of pressure. */
-  private async followAim(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
-    const { ctx, changedLines } = this;
-    const { aim, steering } = this.shared;
-    if (changedLines === undefined) return;
-    aim.learn(subjectsOf(reference), changedLines);
-    const steps = this.stepsFor(reference);
-    const untilUs = ctx.nowUs() + this.statementLimitUs / 2;
-    for (let left = aim.executionsFor(changedLines); left > 0; left--) {
-      if (ctx.nowUs() >= untilUs || isOver()) return;
-      const event =
-        left % 3 === 0 ? steering.chooseEvent(reference, this.server.events) : undefined;
-      const pressure = left % 4 === 0 ? steps.atFirstAllocations() : steps.next(event);
-      const executed = await this.execute(reference, pressure);
-      steps.learn(executed);
-      left += Math.min(0, executed.earned);
-    }
-  }
-
-  private async referenceOf(scenario: Scenario): Promise<ReferenceExecution> {
-    return this.runner.reference(await this.runner.explain(scenario), STATEMENT_LIMIT_US / 2);
-  }
-
-  private stepsFor(reference: ReferenceExecution): PressureSteps {
-    const { choices, profile, offers } = this;
-    return new PressureSteps(choices, reference, profile.isBasic, offers?.quotaSources ?? []);
-  }
-
-  private async applyPressure(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
-    const { ctx, choices, profile } = this;
-    const { steering } = this.shared;
-    const steps = this.stepsFor(reference);
-    const untilUs = ctx.nowUs() + this.statementLimitUs;
-    // Only wide or multiplied rows are enough to show in a profile of the heap.
-    const isProfiled =
-      this.round?.tables.large.hasWideRows === true || isMultiplied(reference.scenario.sql);
-    if (!profile.isBasic) {
-      if (isProfiled && !profile.isSmall && !isOver())
-        await this.execute(reference, steps.forProfile(), true);
-      for (let left = choices.between(1, 2); left > 0 && !isOver(); left--)
-        await this.execute(reference, steps.atFirstAllocations());
-    }
-    const effort = profile.effortIn(this.roundNumber);
-    let allowed = effort.executions;
-    let hasSpilled = false;
-    for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
-      const hasEvent = done >= effort.withoutEvent && choices.oneIn(2);
-      const pressure = steps.next(
-        hasEvent ? steering.chooseEvent(reference, this.server.events) : undefined,
-      );
-      const executed = await this.execute(reference, pressure, isProfiled && done === 0);
-      steps.learn(executed);
-      allowed += executed.earned;
-      if (!hasSpilled && wroteToDisk(executed.record)) {
-        hasSpilled = true;
-        allowed += effort.afterSpill;
-      }
-    }
-    if (profile.isBasic || isOver()) return;
-    const withoutStorage = this.server.resizesStorage ? steps.withoutEnoughStorage() : undefined;
-    if (withoutStorage !== undefined) await this.execute(reference, withoutStorage);
-    if (reference.plan === '') return;
-    if (profile.analyzes && choices.oneIn(4)) await this.analyze(reference, steps.forSpill());
-    // Only its plan shows an operator whose memory the quota does not see.
-    else if (!ctx.isVirtual) await this.analyze(reference, reference.scenario);
-  }
-
-  /** EXPLAIN ANALYZE wraps every operator, and reads its trackers after it has been closed. */
-  private async analyze(reference: ReferenceExecution, { quotaBytes }: Pressure): Promise<void> {
-    const invokedAtUs = this.ctx.nowUs();
-    const { record } = await this.runner.analyze(reference, { quotaBytes });
-    this.report(record, invokedAtUs);
-  }
-
-  /** Resizes the input of a statement until its spill needs just more than the storage. */
-  private async approachFullStorage(
-    whole: ReferenceExecution,
-    edge: StorageEdge,
+  private pressureOn(
+    tables: Tables,
+    offers: ServerOffers,
     isOver: () => boolean,
-  ): Promise<void> {
-    const { ctx } = this;
-    const untilUs = ctx.nowUs() + this.statementLimitUs;
-    let reference = whole;
-    for (let done = 0; done < STORAGE_STEPS && ctx.nowUs() < untilUs && !isOver(); done++) {
-      if (edge.rows === undefined) return;
-      const sql = withLargeRows(whole.scenario.sql, edge.rows);
-      if (sql !== reference.scenario.sql) {
-        const invokedAtUs = ctx.nowUs();
-        reference = await this.referenceOf({ ...whole.scenario, sql });
-        this.report(reference.record, invokedAtUs);
-        if (reference.observed.result === undefined) return;
-      }
-      edge.learn((await this.execute(reference, this.stepsFor(reference).forSpill())).record);
-    }
-  }
-
-  /** `earned`: the further executions that the statement has earned or lost by this one. */
-  private async execute(
-    reference: ReferenceExecution,
-    pressure: Pressure,
-    measuresHeap = false,
-  ): Promise<ExecutedScenario & { readonly earned: number }> {
-    const invokedAtUs = this.ctx.nowUs();
-    const executed = await this.runner.execute(reference, pressure, measuresHeap);
-    const pressed = { ...pressure, quotaBytes: executed.record.quotaBytes };
-    const record = await this.attributor.attributed(executed.record, {
-      reference,
-      pressure: pressed,
+  ): StatementPressure {
+    const { ctx, server, profile, shared, runner, attributor, roundNumber, statementLimitUs } =
+      this;
+    return new StatementPressure({
+      ctx,
+      server,
+      profile,
+      shared,
+      runner,
+      attributor,
+      roundNumber,
+      tables,
+      offers,
+      limitUs: statementLimitUs,
+      isOver,
+      report: (record, invokedAtUs) => this.report(record, invokedAtUs),
     });
-    const violations = this.report(record, invokedAtUs);
-    return { ...executed, earned: this.shared.steering.learn(record, violations, reference) };
   }
 
   /** Only a record with a violation keeps its plan and its steps, which are most of its size. */
