@@ -54,7 +54,7 @@ export interface PickEvent extends DuringStatement {
   readonly statementPeak: number;
   /** Its statement is exempt from the limit. */
   readonly exempt: boolean;
-  /** Consumption of the largest other eligible session that has grown since then, or 0. */
+  /** The most that another eligible session has been seen to grow to since then, and holds. */
   readonly rival: number;
 }
 

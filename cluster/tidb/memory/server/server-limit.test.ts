@@ -342,6 +342,23 @@ test('the observer is notified of the victim and the size of the largest other s
   ]);
 });
 
+test('growth while the minimum size was higher makes no session a rival', () => {
+  const picks: PickEvent[] = [];
+  const at = new LimitWorld('v8.5.0', { picked: (pick) => picks.push(pick) });
+  const [first, second] = [at.session(1), at.session(2)];
+  at.settings = { ...at.settings, version: 2, sessMinBytes: MB };
+  first.grow(20 * MB);
+  at.pass(SECOND / 100);
+  second.grow(10 * MB);
+  at.settings = { ...at.settings, version: 3, sessMinBytes: 500 * MB };
+  first.grow(180 * MB);
+  second.grow(290 * MB);
+  at.settings = { ...at.settings, version: 4, sessMinBytes: MB, limitBytes: 400 * MB };
+  at.pass(SECOND);
+  // As in TiDB, the top consumer changes only when a session of at least that size grows.
+  expect(picks).toMatchObject([{ connection: 1, peak: 200 * MB, rival: 10 * MB }]);
+});
+
 /** The periods that a node over its limit reports, if it is checked after each of these delays. */
 function unattendedPeriods(delaysUs: readonly number[], check: (watch: ServerLimit) => void) {
   const periods: UnattendedEvent[] = [];
