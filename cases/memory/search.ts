@@ -4,7 +4,7 @@ import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { linesOfAny } from '../../checker/contract/line-counts.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
-import { SCRIPT } from '../../checker/contract/script-counts.ts';
+import { SCRIPT_COUNTS } from '../../checker/contract/script-counts.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { Choices } from '../shared/choices.ts';
@@ -146,7 +146,8 @@ export class MemorySearch extends CaseClient {
       tables: runner.tables,
       isOver: () => isOver() || ctx.nowUs() >= fromUs + limitUs,
       report: (record) => void this.report(record, ctx.nowUs()),
-      count: (value) => this.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs: ctx.nowUs() }),
+      count: (value) =>
+        this.record({ f: SCRIPT_COUNTS, outcome: 'ok', value, invokedAtUs: ctx.nowUs() }),
       recover: async (hasFailed) => {
         if (!hasFailed && this.damage.excess === undefined) return;
         runner.tables.reset();

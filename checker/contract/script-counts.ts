@@ -1,5 +1,5 @@
 /** The operation that counts the scripts of a run, and then the work on each. */
-export const SCRIPT = 'script';
+export const SCRIPT_COUNTS = 'script-counts';
 
 export type ScriptCounts = {
   /** Scripts that the run was given. */

@@ -5,7 +5,7 @@ import { quotaEnding } from '../errors/errors.ts';
 import type { Op } from '../history.ts';
 import { isPartlyDecided } from './contract-checker.ts';
 import { EXECUTION, type ExecutionRecord, isBreaching } from './execution.ts';
-import { SCRIPT, type ScriptCounts } from './script-counts.ts';
+import { SCRIPT_COUNTS, type ScriptCounts } from './script-counts.ts';
 
 /** The operation of a statement that failed without pressure, or whose preparation failed. */
 export const SKIPPED = 'skipped';
@@ -39,7 +39,7 @@ export class SearchLog {
 
   observe({ f, value, error = '' }: Op): void {
     if (f === EXHAUSTED) this.exhaustion = error;
-    if (f === SCRIPT)
+    if (f === SCRIPT_COUNTS)
       this.scriptStatements =
         (this.scriptStatements ?? 0) + ((value as ScriptCounts).statements ?? 0);
     if (f === EXECUTION) this.executed(value as ExecutionRecord);

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { rowsOfChecks } from '../../reports/summary/result-rows.ts';
 import { checkOf, isRuleId } from '../../rules/catalogue/index.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
+import { SCRIPT } from '../generated-sql/records.ts';
 import type { Op } from '../history.ts';
 import { ALL_RULES, RUN_CHECKS } from './catalogue.ts';
 import { CatalogueChecks } from './catalogue-checks.ts';
@@ -33,6 +34,12 @@ const OP: Op = {
 function broken(): never {
   throw new Error('broken');
 }
+
+test('the script of a wrong result of generated SQL is no script of the memory search', () => {
+  const checks = new CatalogueChecks();
+  checks.observe({ ...OP, f: SCRIPT, value: { check: 'results', lines: ['SELECT 1;'] } });
+  expect(checks.count(FACTS, []).counters).not.toHaveProperty('scripts');
+});
 
 test('every check says in words what goes unchecked if it has nothing to examine', () => {
   const checks = Object.entries(ALL_RULES).filter(

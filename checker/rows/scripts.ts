@@ -1,5 +1,5 @@
 import { count, counted } from '../../base/counted.ts';
-import { SCRIPT, type ScriptCounts } from '../contract/script-counts.ts';
+import { SCRIPT_COUNTS, type ScriptCounts } from '../contract/script-counts.ts';
 import type { RunCheck } from './run-check.ts';
 
 export const SCRIPTS: RunCheck<ScriptCounts> = {
@@ -8,7 +8,7 @@ export const SCRIPTS: RunCheck<ScriptCounts> = {
     let sums: Record<string, number> | undefined;
     return {
       observe({ f, value }) {
-        if (f !== SCRIPT) return;
+        if (f !== SCRIPT_COUNTS) return;
         sums ??= {};
         for (const [name, added] of Object.entries(value as ScriptCounts))
           sums[name] = (sums[name] ?? 0) + added;
