@@ -94,13 +94,13 @@ class LimitWorld {
     });
   }
 
-  session(id: number, tree: unknown = { kind: 'select' }): FakeSession {
+  session(id: number, tree: unknown = { kind: 'select' }, bufferedBytes = 0): FakeSession {
     const memory = new SessionMemory(this.node, id, {
       quota: 0,
       oomAction: 'cancel',
       spillAllowed: true,
       sql: '',
-      bufferedBytes: 0,
+      bufferedBytes,
       inTransaction: false,
       exceeded: () => {},
     });
@@ -357,6 +357,39 @@ test('growth while the minimum size was higher makes no session a rival', () => 
   at.pass(SECOND);
   // As in TiDB, the top consumer changes only when a session of at least that size grows.
   expect(picks).toMatchObject([{ connection: 1, peak: 200 * MB, rival: 10 * MB }]);
+});
+
+describe('a session with the largest write buffer', () => {
+  function afterWrite(observer: Partial<MemoryObserver>) {
+    const at = new LimitWorld('v8.5.0', observer);
+    const writer = at.session(1, { kind: 'insert' }, 500 * MB);
+    at.node.parts.process.spawn(writer.memory.statement.onBuffered(500 * MB), () => {});
+    writer.end();
+    return { at, writer };
+  }
+
+  test('keeps smaller sessions alive while it is idle, which is no neglect', () => {
+    const periods: UnattendedEvent[] = [];
+    const { at } = afterWrite({ unattended: (period) => periods.push(period) });
+    const reader = at.session(2);
+    at.pass(TICK_US / 2);
+    for (let i = 0; i < 20; i++) {
+      expect(reader.grow(i === 0 ? 200 * MB : MB)).toBeUndefined();
+      at.pass(TICK_US);
+    }
+    reader.end();
+    at.pass(SECOND);
+    expect(periods).toEqual([]);
+  });
+
+  test('no longer does so when it has closed', () => {
+    const picks: PickEvent[] = [];
+    const { at, writer } = afterWrite({ picked: (pick) => picks.push(pick) });
+    writer.memory.close();
+    at.session(2).grow(400 * MB);
+    at.session(3).grow(300 * MB);
+    expect(picks).toMatchObject([{ connection: 2 }]);
+  });
 });
 
 /** The periods that a node over its limit reports, if it is checked after each of these delays. */
