@@ -4,6 +4,7 @@ import { take } from '../../row-buffer.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
 import {
+  beforePruning,
   type Executor,
   executorOfChunk,
   operator,
@@ -50,7 +51,7 @@ export class Limit extends Plan {
   }
 
   override pruneColumns(columns: readonly number[]): boolean {
-    if (!this.child.pruneColumns(columns)) this.output = columns;
+    if (!this.child.pruneColumns(columns)) this.output = beforePruning(this.output, columns);
     this.types = columns.map((at) => this.types[at] as SqlType);
     return true;
   }

@@ -53,11 +53,9 @@ export class HashJoin extends Join {
     this.info = info === '' ? name : `${name}, ${info}`;
   }
 
-  override setNeededColumns(columns: readonly boolean[]): void {
+  protected override setNeededInputs(left: boolean[], right: boolean[]): void {
     // Other conditions may read any column.
-    if (this.options.other.length > 0) return;
-    const width = this.options.left.types.length;
-    this.wanted = this.sides(columns.slice(0, width), columns.slice(width));
+    if (this.options.other.length === 0) this.wanted = this.sides(left, right);
   }
 
   protected join(ctx: StatementContext): Executor {
