@@ -84,8 +84,7 @@ export function wakeUp<P>(node: RaftNode<P>, sleptTicks: number): void {
   }
   const { electionTicks, random } = node.config;
   node.electionElapsed += sleptTicks;
-  const patience = node.electionElapsed + 1 + random(electionTicks);
-  if (node.electionTimeout < patience) node.electionTimeout = patience;
+  node.graceTicks = 1 + random(electionTicks);
 }
 
 /** Wakes this peer from outside, and through it its leader. */

@@ -12,10 +12,12 @@ import { isQuorumActive } from './quorum.ts';
 export function tick<P>(node: RaftNode<P>): void {
   if (node.hibernated) return;
   if (node.refusalTicks > 0) node.refusalTicks--;
+  if (node.graceTicks > 0) node.graceTicks--;
   node.electionElapsed++;
   if (node.role === 'leader') tickLeader(node);
   // A peer that cannot campaign keeps counting, so that its lease to a silent leader expires.
-  else if (node.electionElapsed >= node.electionTimeout) campaign(node, false);
+  else if (node.electionElapsed >= node.electionTimeout && node.graceTicks === 0)
+    campaign(node, false);
 }
 
 function tickLeader<P>(node: RaftNode<P>): void {
