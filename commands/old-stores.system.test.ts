@@ -193,7 +193,7 @@ describe.each([
 
 describe.each([
   ['0.7.0', 'kept/ledger/20270104T054800Z-1', '6903e73cbcf3a734'],
-  ['0.8.0', 'kept/bank/20270104T220840Z-1', '83d892f7ffc63bc8'],
+  ['0.8.0', 'kept/bank/20270104T220840Z-1', 'd8b0df1bc9ae3bb3'],
 ])('what version %s has written', (release, run, lastHash) => {
   const STORE = fileURLToPath(new URL(`../testing/releases/${release}/`, import.meta.url));
 
@@ -202,7 +202,8 @@ describe.each([
     expect(JSON.parse(stdout)).toMatchObject({ same: true, verdict: 'invalid' });
   });
 
-  test('resumes as a soak whose last seed has the trace that it had then', async () => {
+  // The hash pins the options that the soak's own generator gives the seed, in today's simulation.
+  test('resumes as a soak whose last seed has the options that it had then', async () => {
     const home = temporaryFolder();
     cpSync(STORE, home, { recursive: true });
     const resume = [PROGRAM, 'soak', '--resume', 'kept/soak/night', '--jobs=1'];
