@@ -21,7 +21,7 @@ test.each<[title: string, seed: number, caseName: string, outcome: string, pins?
     'conflicting commits',
     OLD_VERSION,
   ],
-  ['a short baseline may lack a costly style', 62002034, 'ledger', 'rare slow operations'],
+  ['an index lookup after a write stays fast', 62002034, 'ledger', 'recovered'],
   ['one lucky window does not limit what growth explains', 63002455, 'monotonic', 'growth'],
 ])('%s', async (_title, seed, caseName, outcome, pins = {}) => {
   const options = optionsOfPlainSeed(seed, undefined, pins);
