@@ -152,6 +152,19 @@ test('a count of affected rows must fit a version that the row had during the tr
   );
 });
 
+test('a write that has changed nothing does not hide the versions of others', () => {
+  const update = (found: 'equal' | 'different'): KeyAccess[] => [
+    { kind: 'count', key: 'x', value: 2, affectedRows: Number(found !== 'equal'), found: [found] },
+    write('x', 2),
+  ];
+  const others = [txn(1, 2, write('x', 1)), txn(4, 5, write('x', 2)), txn(6, 7, write('x', 3))];
+  const afterOthers = (...accesses: KeyAccess[]): string =>
+    check(...others, txn(3, 'fail', ...accesses));
+  expect(afterOthers(...update('equal'), ...update('different'))).toBe('');
+  expect(afterOthers(...update('equal'), read('snapshot', 'x', 1))).toBe('');
+  expect(afterOthers(...update('different'), ...update('different'))).toContain('value already');
+});
+
 test('a read is not judged while a writer that overlaps it is missing', () => {
   const replay = new TimestampReplay(REGISTERS);
   replay.add(reader(4, 'x', 1));

@@ -42,6 +42,7 @@ import {
   type Sighting,
   versionsDuring,
 } from './reads.ts';
+import type { KeyAccess } from './transaction.ts';
 import {
   AIMED_READ,
   type Cell,
@@ -179,11 +180,11 @@ export class TimestampReplay {
     if (!canBePlaced || !hasResults(transaction)) return;
     this.counts.examined['history.timestamps']++;
     const written = new Map<Cell, ReadAt['own']>();
-    for (const access of accesses) {
+    for (const [at, access] of accesses.entries()) {
       const own = written.get(access.key) ?? [];
       if (access.kind === 'count') this.judgeCount(transaction, access, own);
       else if (access.kind !== 'write') this.judgeRead(transaction, access, own);
-      else {
+      else if (!showsIdleWrite(accesses[at - 1], access)) {
         if (own.length === 0 && startTs) this.judgeWrite(transaction, startTs, access.key);
         written.set(access.key, [...own, access.value]);
       }
@@ -320,6 +321,15 @@ export class TimestampReplay {
     found.count++;
     this.found.set(kind, found);
   }
+}
+
+/**
+ * A write of the value that its row has is not buffered. So the transaction goes on to see other
+ * versions: that of its snapshot, or a newer one after it has lost its lock.
+ */
+function showsIdleWrite(before: KeyAccess | undefined, { key }: KeyAccess): boolean {
+  if (before?.kind !== 'count' || before.key !== key) return false;
+  return before.found.every((state) => state === 'equal');
 }
 
 function lastTsOf({ startTs = 0n, commitTs = startTs }: TimedTransaction): bigint {
