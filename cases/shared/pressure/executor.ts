@@ -16,6 +16,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import {
   type ExecutionRecord,
   endingByUsage,
+  hasKillError,
   symptomsOf,
 } from '../../../checker/contract/execution.ts';
 import { MAX_IDLE_SECONDS } from '../../../checker/contract/judge.ts';
@@ -85,13 +86,16 @@ export async function executeUnderPressure<Result>(
     await readFigures();
     throw error;
   });
-  const { result, thrown, tookUs, ...response } = await supervised(session, statement);
+  const { result, thrown, tookUs, isKillPending, ...response } = await supervised(
+    session,
+    statement,
+  );
   const ofOthers = await endOthers?.();
   const isAnswered =
     result !== undefined || (thrown instanceof SqlError && response.event !== 'disconnect');
   const keepsTransaction = wasInTransaction && response.ending !== 'interrupted';
   const retryQuotaBytes = response.ending === 'cancelled' ? statement.retryQuotaBytes : undefined;
-  const nextStep = { ...statement, retryQuotaBytes };
+  const nextStep = { ...statement, retryQuotaBytes, isKillPending };
   const next = isAnswered && (await examineSession(session, nextStep, keepsTransaction));
   const { allocations, wasForced, ...figures } = await readFigures();
   const reached = response.event ?? eventOf(statement, response, tookUs, wasForced);
@@ -134,7 +138,7 @@ export function withExcuse(
 async function supervised<Result>(
   session: SupervisedSession,
   statement: PressuredStatement<Result>,
-): Promise<Response<Result> & { readonly tookUs: number }> {
+): Promise<Response<Result> & { readonly tookUs: number; readonly isKillPending: boolean }> {
   const { observed: connection } = session;
   const { event, eventAt = 1 } = statement;
   const supervisor = new Supervisor(connection);
@@ -157,10 +161,14 @@ async function supervised<Result>(
     ? supervisor.awaitRelease(statement)
     : supervisor.awaitResponse(response, statement));
   if (overdue !== undefined) session.close();
+  const ended = overdue ?? (await response);
+  // Without an acknowledgement, only the statement's error shows that the KILL has arrived.
+  const hasArrived = isDue && supervisor.hasUnansweredKill && hasKillError(ended);
   return {
-    ...(overdue ?? (await response)),
-    ...(isReached && { event }),
+    ...ended,
+    ...((isReached || hasArrived) && { event }),
     tookUs: connection.nowUs() - fromUs,
+    isKillPending: supervisor.hasUnansweredKill && !hasArrived,
   };
 }
 
@@ -177,7 +185,7 @@ export function endingOf(
 type NextStep = Pick<
   PressuredStatement<unknown>,
   'quotaBytes' | 'nextQuotaBytes' | 'retryQuotaBytes' | 'event'
->;
+> & { readonly isKillPending?: boolean };
 
 type SessionState = Pick<ExecutionRecord, 'session' | 'nextFailure'>;
 
@@ -198,7 +206,9 @@ async function sessionState(
   session: SupervisedSession,
   statement: NextStep,
   keepsTransaction: boolean,
-  mayBeKilled = statement.event === 'time limit' || statement.event === 'server limit',
+  mayBeKilled = statement.isKillPending === true ||
+    statement.event === 'time limit' ||
+    statement.event === 'server limit',
 ): Promise<SessionState> {
   const { quotaBytes, nextQuotaBytes = NO_QUOTA, retryQuotaBytes, event } = statement;
   const stateIf = (isOpen: boolean | undefined): SessionState => ({

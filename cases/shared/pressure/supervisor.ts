@@ -40,6 +40,8 @@ type WaitEnd = 'ended' | 'overdue' | readonly string[];
 
 /** Watches the statements of one connection, and kills them from a second one. */
 export class Supervisor {
+  /** A KILL was sent, and a fault kept it from being acknowledged. It may still take effect. */
+  hasUnansweredKill = false;
   private control: Session | undefined = undefined;
 
   constructor(private readonly connection: ObservedConnection) {}
@@ -49,11 +51,12 @@ export class Supervisor {
     this.control ??= await this.connection.openControl();
   }
 
-  /** Resolves to whether the connection was found, and KILL was sent. */
+  /** Resolves to whether the connection was found, and KILL was acknowledged. */
   async kill(scope: 'QUERY' | 'CONNECTION' = 'QUERY'): Promise<boolean> {
     await this.prepare();
     const sql = `KILL TIDB ${scope} ${this.connection.id}`;
     const response = await this.control?.execute(sql).catch(ignoreFailure);
+    this.hasUnansweredKill ||= this.control !== undefined && response === undefined;
     this.close();
     return response !== undefined;
   }
