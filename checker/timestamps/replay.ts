@@ -42,13 +42,13 @@ import {
   type Sighting,
   versionsDuring,
 } from './reads.ts';
-import type { KeyAccess } from './transaction.ts';
 import {
   AIMED_READ,
   type Cell,
   type FurtherRead,
   isAutocommit,
   isWrite,
+  type KeyAccess,
   type KeyCount,
   type KeyModel,
   type KeyRead,
@@ -180,14 +180,16 @@ export class TimestampReplay {
     if (!canBePlaced || !hasResults(transaction)) return;
     this.counts.examined['history.timestamps']++;
     const written = new Map<Cell, ReadAt['own']>();
-    for (const [at, access] of accesses.entries()) {
+    let previous: KeyAccess | undefined;
+    for (const access of accesses) {
       const own = written.get(access.key) ?? [];
       if (access.kind === 'count') this.judgeCount(transaction, access, own);
       else if (access.kind !== 'write') this.judgeRead(transaction, access, own);
-      else if (!showsIdleWrite(accesses[at - 1], access)) {
+      else if (!showsIdleWrite(previous, access)) {
         if (own.length === 0 && startTs) this.judgeWrite(transaction, startTs, access.key);
         written.set(access.key, [...own, access.value]);
       }
+      previous = access;
     }
     if (reads) for (const query of reads) this.judgeQuery(transaction, query);
   }
