@@ -102,6 +102,8 @@ export type FlagDefinition =
   | ['no-open', 'switch', 'report']
   | ['no-remedies', 'switch', 'quota']
   | ['no-shrink', 'switch', 'soak' | 'soak merge']
+  | ['on-cancel', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
+      | 'serve']
   | ['on-panic', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['one-phase-commit', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['oom-action', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
@@ -134,6 +136,8 @@ export type FlagDefinition =
   | ['require', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight']
   | ['resume', 'text', 'soak' | 'soak merge']
   | ['rounds', 'text', 'quota']
+  | ['rows', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
+      | 'serve']
   | ['run-time', 'duration', 'run' | 'plan' | 'reproduce' | 'preflight' | 'export'
       | 'serve']
   | ['run-time', 'text', 'soak' | 'soak merge']

@@ -158,10 +158,18 @@ export type CaseName = keyof typeof CASES;
 /** Options of the ledger: its preset at the run's scale, overridden by explicit settings. */
 export function ledgerOptions(request: CaseRequest): LedgerOptions {
   const preset = LEDGER_PRESETS[request.preset](request.scaleDenominator);
-  const options = { ...preset, ...request.caseOverrides };
+  const options = { ...preset, ...request.caseOverrides, ...scaledTable(request) };
   // A verification may fail once, and may think before each of its statements.
   const pausesUs = Math.min(2 * options.intervalUs + 4 * options.thinkUs, Number.MAX_SAFE_INTEGER);
   return { ...options, verificationBoundUs: Math.max(options.verificationBoundUs, pausesUs) };
+}
+
+/** With `rows`, the settings describe the table in production. */
+function scaledTable({ caseOverrides, scaleDenominator }: CaseRequest): Partial<LedgerOptions> {
+  const { rows, accounts = rows } = caseOverrides;
+  if (rows === undefined || accounts === undefined) return {};
+  const scaled = (size: number): number => Math.max(2, Math.round(size / scaleDenominator));
+  return { rows: scaled(rows), accounts: scaled(accounts) };
 }
 
 /** Limits the rate, because simulating hours of unpaced transactions would take hours. */

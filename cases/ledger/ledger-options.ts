@@ -14,12 +14,16 @@ export type VerifyFrom = (typeof VERIFY_FROM)[number];
 export interface LedgerOptions extends TableOptions {
   /** Accounts `acc1` to `accN`; at least 2. */
   readonly accounts: number;
+  /** The table starts with this many rows, before those of its age; undefined: one per account. */
+  readonly rows: number | undefined;
   /** The table starts with the transfers of this much time, in µs. */
   readonly ledgerAgeUs: number;
   /** Number of clients that run transfers. */
   readonly concurrency: number;
   /** Pause between the end of one verification and the start of the next, in µs. */
   readonly intervalUs: number;
+  /** Whether a verification that a memory limit ends fails the run, as it does in tipocket. */
+  readonly onCancel: 'continue' | 'fail';
   /** Value of the global `tidb_txn_mode`. */
   readonly txnMode: TxnMode;
   readonly txnStyles: readonly TxnStyle[];
@@ -58,9 +62,11 @@ export interface LedgerOptions extends TableOptions {
 /** tipocket's defaults, and our bounds. */
 export const LEDGER_DEFAULTS: LedgerOptions = {
   accounts: 1_000_000,
+  rows: undefined,
   ledgerAgeUs: 0,
   concurrency: 200,
   intervalUs: 2 * SECOND_US,
+  onCancel: 'continue',
   txnMode: 'pessimistic',
   txnStyles: [],
   primaryKey: 'default',
@@ -77,10 +83,11 @@ export const LEDGER_DEFAULTS: LedgerOptions = {
   verificationBoundUs: 900 * SECOND_US,
 };
 
-/** The transfers of `--ledger-age`. A worker skips one that draws the same account twice. */
+/** The transfers of `--rows` and `--ledger-age`. A worker skips one that draws the same account twice. */
 export function pastTransfers(options: LedgerOptions): number {
-  const { ledgerAgeUs, transfersPerSecond = 0, accounts } = options;
-  return Math.round((ledgerAgeUs / SECOND_US) * transfersPerSecond * (1 - 1 / accounts));
+  const { ledgerAgeUs, transfersPerSecond = 0, accounts, rows = accounts } = options;
+  const ofAge = (ledgerAgeUs / SECOND_US) * transfersPerSecond * (1 - 1 / accounts);
+  return Math.round(Math.max(0, rows - accounts) / 2 + ofAge);
 }
 
 /** The size of the table when the run starts. */

@@ -66,6 +66,10 @@ export class LedgerVerifier extends CaseClient {
     return Math.max(this.faultFreeUs, this.latestUs);
   }
 
+  private get isLoadedLarge(): boolean {
+    return this.options.ledgerAgeUs > 0 || this.options.rows !== undefined;
+  }
+
   private get scanPauseUs(): number {
     const { verificationBoundUs, accounts } = this.options;
     const growth = Math.max(1, this.tableRows / Math.max(accounts, SMALL_TABLE_ROWS));
@@ -79,7 +83,7 @@ export class LedgerVerifier extends CaseClient {
     if (this.options.verifyFrom === 'stale') await this.ctx.sleepUs(LOOK_BACK_US);
     if (await this.attempt(Number.POSITIVE_INFINITY)) return true;
     // A grown table would have had scans, from which the pause and the bounds follow.
-    const needsScan = this.wasCancelled && this.options.ledgerAgeUs > 0;
+    const needsScan = this.wasCancelled && this.isLoadedLarge;
     return needsScan && this.attempt(Number.POSITIVE_INFINITY);
   }
 
@@ -107,7 +111,7 @@ export class LedgerVerifier extends CaseClient {
     }
     const thrown = failed?.thrown;
     const hasTimedOut = thrown instanceof ConnectionLost && thrown.message === NO_RESPONSE;
-    this.isTooSlow ??= hasTimedOut && this.options.ledgerAgeUs > 0;
+    this.isTooSlow ??= hasTimedOut && this.isLoadedLarge;
     const isAtLimit = isCancellation(thrown) || (hasTimedOut && this.isTooSlow);
     // Stale reads do not share a snapshot, so they cannot be split.
     if (this.options.verifyFrom !== 'stale' && isAtLimit) this.wasCancelled = true;

@@ -136,6 +136,22 @@ export function checkVerificationRate(collector: CheckCollector, log: LedgerLog)
   return attempted;
 }
 
+/** No memory limit ended a verification. A fault may end one, because it says nothing about memory. */
+export function checkVerificationCompletes(collector: CheckCollector, log: LedgerLog): number {
+  const { attempted, succeeded, inParts, firstCancelled: op, failures } = log.verifications;
+  if (op === undefined) {
+    if (succeeded === inParts) reportFailures(collector, 'no verification completed', failures);
+    return attempted;
+  }
+  const { index, error = '', completedAtUs } = op;
+  collector.add(completedAtUs, {
+    message: say`a memory limit ended the query that sums all balances (--on-cancel=fail)`,
+    ops: [index],
+    evidence: { ...symptom('a total', error), transactions: [involved(op, 'did not complete')] },
+  });
+  return attempted;
+}
+
 /** The final ADMIN CHECK TABLE found no difference between indexes and rows. */
 export function checkIndexMatchesRecord(collector: CheckCollector, log: LedgerLog): number {
   const last = log.adminChecks.at(-1);

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { quotaEnding } from '../errors/errors.ts';
 import type { Op, OpWith } from '../history.ts';
 import type { VerifyValue } from './ledger-ops.ts';
 
@@ -29,6 +30,8 @@ export class VerificationLog {
   succeeded = 0;
   /** Those that the client summed from slices, because the whole query had been cancelled. */
   inParts = 0;
+  /** The first that a memory limit ended. */
+  firstCancelled: Op | undefined = undefined;
   readonly wrong: OpWith<VerifyValue>[] = [];
   latestSuccess: OpWith<VerifyValue> | undefined = undefined;
   /** The last success before the first gap that exceeded the bound, and the failures since. */
@@ -60,6 +63,7 @@ export class VerificationLog {
     const isOk = op.outcome === 'ok';
     if (this.attempted++ === 0) this.succeededAtUs = op.invokedAtUs;
     if (op.value?.parts !== undefined) this.inParts++;
+    if (!isOk && quotaEnding(op.error ?? '', false)) this.firstCancelled ??= op;
     if (isOk && op.value) {
       this.succeeded++;
       this.latestSuccess = op;

@@ -106,6 +106,7 @@ export function settingOption(setting: Setting<unknown>, otherwise = (): string 
 const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
+  rows: 'one for each account',
   memoryMix: 'no readers',
   serverLimitProbe: 'off',
   txnStyles: 'none',

@@ -52,7 +52,8 @@ export async function runCommand(
   rejectOversizedLedger(options);
   const timeLimit = totalMs === undefined ? undefined : timeLimitOf(totalMs);
   const { accounts = 0, ledgerAgeUs } = options.caseOverrides;
-  const rows = ledgerAgeUs ? loadedRows(ledgerOptions(options)) : accounts;
+  const hasPast = Boolean(ledgerAgeUs || options.caseOverrides.rows);
+  const rows = hasPast ? loadedRows(ledgerOptions(options)) : accounts;
   const isLarge = rows >= MANY_ROWS && targetOf(options).isSimulated;
   if (isLarge && !isSupervised()) return supervise();
   const hasBase = options.base !== undefined;
@@ -60,7 +61,7 @@ export async function runCommand(
     flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs, hasBase);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   for (const line of firstLines(options)) progress.say(line);
-  if (isLarge) progress.say(`loading ${count(rows)} ${ledgerAgeUs ? 'rows' : 'accounts'}`);
+  if (isLarge) progress.say(`loading ${count(rows)} ${hasPast ? 'rows' : 'accounts'}`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../../runner/run/run.ts');
   let exitCode: number = EXIT.unknown;

@@ -10,6 +10,7 @@ import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { scaledMemory } from '../../runner/settings/production-sizes.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
 import { type FailingRun, type FirstFailing, idleAmong } from '../../runner/shrink/failing-run.ts';
 import { reduce } from '../../runner/shrink/reduce.ts';
@@ -186,7 +187,7 @@ function addToPage(folder: RunFolder, warn: ShrinkRequest['warn']): void {
 }
 
 function quotaChange({ quotaBytes: before }: FailingRun, best: FailingRun): ShrinkReport['quota'] {
-  const after = best.options.memory.memQuotaBytes;
+  const after = scaledMemory(best.options).memQuotaBytes;
   return before !== undefined && after !== undefined && after < before
     ? { before, after }
     : undefined;

@@ -107,11 +107,13 @@ function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm[
 
 /** The size of an aged table follows from the preset's rate, so seeds must not draw another. */
 function pinsOfAge(name: string, options: RunOptions): Settings {
-  if (!options.caseOverrides.ledgerAgeUs) return {};
+  const { ledgerAgeUs, rows } = options.caseOverrides;
+  if (!ledgerAgeUs && !rows) return {};
   if (name === ALL_CASES) {
-    throw new UsageError(
-      `--ledger-age: only the ledger has an age: use ${formatCommand('soak', ['ledger'])}`,
-    );
+    const problem = rows
+      ? '--rows: only the ledger has this option'
+      : '--ledger-age: only the ledger has an age';
+    throw new UsageError(`${problem}: use ${formatCommand('soak', ['ledger'])}`);
   }
   rejectOversizedLedger(options);
   return { preset: options.preset };

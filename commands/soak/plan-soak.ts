@@ -92,7 +92,7 @@ async function planPlain(
 
 /** The settings of a file that would not suit this case, because the file is about another. */
 async function meantForOthers(name: string, file: FileSettings): Promise<readonly string[]> {
-  if (name === ALL_CASES) return ['ledgerAgeUs'];
+  if (name === ALL_CASES) return ['rows', 'ledgerAgeUs'];
   if (file.case === undefined || resolve(file.case) === resolve(name)) return [];
   if (await deploymentOf(name)) return [...SWARM_DIMENSIONS, ...CASE_SETTINGS];
   return capabilitiesOf(name).searchesMemory ? ['nemeses', 'preset'] : [];

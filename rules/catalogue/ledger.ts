@@ -17,6 +17,14 @@ export const LEDGER_RULES = declareRules(
       subject: 'verification',
       harm: 'no progress',
     },
+    'ledger.verification-completes': {
+      text: 'with --on-cancel=fail, the verification completes within its memory limits',
+      unit: 'verification',
+      subject: 'verification',
+      harm: 'no progress',
+      component: 'memory',
+      row: 'memory',
+    },
     'ledger.index-matches-record': {
       text: 'every index is consistent with the rows of the table',
       unit: 'table',

@@ -21,11 +21,12 @@ import { FILES, foldersIn, RunFolder } from '../store/run-folder.ts';
 
 /** The part of the table that no client of the run wrote; undefined for a new ledger. */
 export function describeLoaded(options: RunOptions, { phases }: PhasesResult): string | undefined {
-  const { ledgerAgeUs } = options.caseOverrides;
-  if (!ledgerAgeUs || !phases.some(({ name }) => name === 'safety')) return undefined;
+  const { ledgerAgeUs, rows } = options.caseOverrides;
+  if (!(ledgerAgeUs || rows) || !phases.some(({ name }) => name === 'safety')) return undefined;
   const ledger = ledgerOptions(options);
   const transfers = counted(pastTransfers(ledger), 'earlier transfer');
-  return `${count(loadedRows(ledger))} rows: ${count(ledger.accounts)} accounts and ${transfers} (${formatDuration(ledgerAgeUs)})`;
+  const age = ledgerAgeUs && !rows ? ` (${formatDuration(ledgerAgeUs)})` : '';
+  return `${count(loadedRows(ledger))} rows: ${count(ledger.accounts)} accounts and ${transfers}${age}`;
 }
 
 /** A ledger that has not reached its run time goes on with a generated table of its age. */

@@ -44,7 +44,7 @@ export async function keysOfCombination(
 }
 
 async function foreignTo(name: string): Promise<readonly string[]> {
-  if (name === ALL_CASES) return ['ledgerAgeUs'];
+  if (name === ALL_CASES) return ['rows', 'ledgerAgeUs'];
   const takes = (await deploymentOf(name)) ? ['concurrency'] : settingsOfCase(name);
   return CASE_SETTINGS.filter((setting) => !takes.includes(setting));
 }

@@ -2,30 +2,47 @@ import { count } from '../../base/counted.ts';
 import { formatFlags } from '../../base/format-command.ts';
 import { formatSize } from '../../base/size.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { ledgerOptions } from '../../cases/index.ts';
+import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { formatDuration } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { sizeFactorOf } from '../settings/production-sizes.ts';
 import { targetOf } from '../settings/target.ts';
 import { memoryForRun } from './resources.ts';
 
-/** Throws a `UsageError` for a `--ledger-age` whose table the run could not hold. */
+/** Throws a `UsageError` for a ledger whose table the run could not hold. */
 export function rejectOversizedLedger(options: RunOptions, freeBytes?: number): void {
-  const { ledgerAgeUs } = options.caseOverrides;
-  if (!ledgerAgeUs) return;
-  const ledger = ledgerOptions(options);
-  const rows = loadedRows(ledger);
+  const { ledgerAgeUs, rows, accounts } = options.caseOverrides;
+  if (!capabilitiesOf(options.case).verifiesTransfers || !(ledgerAgeUs || rows || accounts)) return;
+  const loaded = loadedRows(ledgerOptions(options));
   const { rowBytes } = targetOf(options);
   const roomBytes = freeBytes ?? memoryForRun();
-  if (rows * rowBytes <= roomBytes) return;
-  const share = (roomBytes / rowBytes - ledger.accounts) / (rows - ledger.accounts);
-  const minutes = Math.floor((share * ledgerAgeUs) / 60e6);
-  const advice =
-    minutes > 0
-      ? `at most ${formatFlags({ 'ledger-age': { us: minutes * 60e6 } })}`
-      : 'a smaller table';
+  if (loaded * rowBytes <= roomBytes) return;
+  const [setting, advice] = adviceFor(options, Math.floor(roomBytes / rowBytes));
   throw new UsageError(
-    `--ledger-age=${formatDuration(ledgerAgeUs)}: ${count(rows)} rows need about ` +
-      `${formatSize(rows * rowBytes)} of memory, and a run can use ${formatSize(roomBytes)}: use ${advice}`,
+    `${setting}: ${count(loaded)} rows need about ${formatSize(loaded * rowBytes)} of memory, ` +
+      `and a run can use ${formatSize(roomBytes)}: ${advice}`,
   );
+}
+
+/** The setting that makes the table too large, and what to type instead. */
+function adviceFor(options: RunOptions, mostRows: number): [setting: string, advice: string] {
+  const { ledgerAgeUs = 0, rows, accounts } = options.caseOverrides;
+  const ledger = ledgerOptions(options);
+  const youngRows = loadedRows({ ...ledger, ledgerAgeUs: 0 });
+  if (youngRows <= mostRows) {
+    const share = (mostRows - youngRows) / (loadedRows(ledger) - youngRows);
+    const minutes = Math.floor((share * ledgerAgeUs) / 60e6);
+    const most = formatFlags({ 'ledger-age': { us: minutes * 60e6 } });
+    const advice = minutes > 0 ? `use at most ${most}` : 'use a smaller table';
+    return [`--ledger-age=${formatDuration(ledgerAgeUs)}`, advice];
+  }
+  if (rows !== undefined) {
+    const most = formatFlags({ rows: mostRows * sizeFactorOf(options) });
+    return [`--rows=${rows}`, `use at most ${most}`];
+  }
+  const advice = targetOf(options).isSimulated
+    ? `add ${formatFlags({ rows: accounts ?? youngRows })} to run a scale model of this table`
+    : `use at most ${formatFlags({ accounts: mostRows })}`;
+  return [`--accounts=${ledger.accounts}`, advice];
 }

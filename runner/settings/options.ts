@@ -30,6 +30,7 @@ import type { SituationName } from '../../rules/situations.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
 import { changesSchema } from './dimensions.ts';
+import { sizesOfRows } from './production-sizes.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
@@ -44,10 +45,12 @@ import { type RunTarget, rejectUnsupported, targetOf } from './target.ts';
 
 /** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [
+  'rows',
   'accounts',
   'ledgerAgeUs',
   'concurrency',
   'intervalUs',
+  'onCancel',
   'txnMode',
   'txnStyles',
   'tableFeatures',
@@ -192,7 +195,9 @@ export function resolveOptions(
   if (application !== undefined) rejectForApplication(settings, application);
   rejectUnsupported(target, settings);
   if (target.topology === 'flags') rejectImpossible(caseName, merged);
+  const sizes = capabilitiesOf(caseName).verifiesTransfers ? sizesOfRows(settings, target) : {};
   rejectTinyScale(caseName, settings, target);
+  rejectManyAccounts(caseName, settings);
   rejectAgeWithoutRate(caseName, merged);
   const { excludedNemeses = [] } = settings;
   for (const name of excludedNemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
@@ -231,9 +236,10 @@ export function resolveOptions(
     ...installed,
     bugs,
     ...setAmong(['maxReplicas', 'expectedFindings', 'required'], settings),
-    scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
+    scaleDenominator: sizes.scaleDenominator ?? settings.scaleDenominator ?? PRESET_SCALES[preset],
     caseOverrides: setAmong(settingsOfCase(caseName), {
       ...loadOfScale(caseName, merged),
+      ...sizes,
       ...settings,
       ...(txnStyles && { txnStyles }),
     }),
@@ -293,6 +299,16 @@ function rejectTinyScale(caseName: string, settings: Settings, { smallestScale }
     `--scale=1/${scaleDenominator}: no transfer fits the memory quota at this scale: ` +
       `use ${formatFlags({ scale: `1/${smallestScale}` })} or larger`,
   );
+}
+
+/** The accounts that a run creates. Those of `--rows` are divided by the scale. */
+const ACCOUNTS_MAX = 100_000_000;
+
+function rejectManyAccounts(caseName: string, { accounts = 0, rows }: Settings): void {
+  const takes = settingsOfCase(caseName);
+  const isScaled = rows !== undefined && takes.includes('rows');
+  if (accounts <= ACCOUNTS_MAX || isScaled || !takes.includes('accounts')) return;
+  throw new UsageError(`--accounts: expected at most ${ACCOUNTS_MAX}, got ${accounts}`);
 }
 
 function rejectAgeWithoutRate(caseName: string, settings: Settings): void {

@@ -64,6 +64,30 @@ export function wholeNumber(min: number, max: number): Scalar<number> {
   };
 }
 
+const COUNT = /^(\d[\d_]{0,18}|\d{1,3}(?:,\d{3})+|\d{1,9}\.\d{1,9})\s*([a-z]*)$/i;
+const MULTIPLIERS: ReadonlyMap<string, number> = new Map([
+  ['', 1],
+  ['k', 1e3],
+  ['m', 1e6],
+  ['million', 1e6],
+  ['b', 1e9],
+  ['billion', 1e9],
+]);
+const TABLE_SIZE_MAX = 1e12;
+
+/** A number of rows or accounts: `6000`, `50M`, `1.2 million`. */
+export const TABLE_SIZE: Scalar<number> = {
+  expected: 'a whole number from 2 to 1000B, such as 6000, 500K or 50M',
+  placeholder: '<n>',
+  parse(text) {
+    const [, amount = '', suffix = ''] = COUNT.exec(text) ?? [];
+    const multiplier = MULTIPLIERS.get(suffix.toLowerCase()) ?? 0;
+    // The product of 1.1 and a million is not exactly a whole number.
+    const value = Number((Number(amount.replaceAll(/[_,]/g, '')) * multiplier).toPrecision(15));
+    return Number.isInteger(value) && value >= 2 && value <= TABLE_SIZE_MAX ? value : undefined;
+  },
+};
+
 /** Below 100%, so that a soak in which no seed passed can never be valid. */
 export const MAX_UNKNOWN: Scalar<number> = {
   expected: 'a percentage below 100%, such as 0.1%',

@@ -24,6 +24,7 @@ import {
   SEED,
   SWITCH,
   someText,
+  TABLE_SIZE,
   wholeNumber,
 } from './scalar.ts';
 import { TIDB_VERSION } from './tidb-version.ts';
@@ -299,11 +300,12 @@ export const SETTINGS = {
   out: one('out', someText('a folder'), 'the results folder, for all runs and soaks', {
     value: '<folder>',
   }),
-  accounts: one(
-    'ledger.accounts',
-    wholeNumber(2, 100_000_000),
-    'ledger and banks: number of accounts',
+  rows: one(
+    'ledger.rows',
+    TABLE_SIZE,
+    'ledger: rows of the table in production, such as 50M; accounts and memory sizes are then those of production too',
   ),
+  accounts: one('ledger.accounts', TABLE_SIZE, 'ledger and banks: number of accounts'),
   ledgerAgeUs: one(
     'ledger.age',
     durationOf(0),
@@ -312,6 +314,12 @@ export const SETTINGS = {
   ),
   concurrency: one('ledger.concurrency', wholeNumber(1, 10_000), 'number of concurrent clients'),
   intervalUs: one('ledger.interval', durationOf(1), 'ledger: pause between two verifications'),
+  onCancel: one(
+    'ledger.on-cancel',
+    oneOf(['continue', 'fail']),
+    'ledger: when a memory limit ends a verification, continue or fail the run',
+    { value: '<continue|fail>' },
+  ),
   transfersPerSecond: one(
     'ledger.transfers-per-second',
     RATE,

@@ -54,10 +54,11 @@ export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size
   const smaller = Object.entries(load).filter(([name, n]) => n < sizeOf(options, name as Size));
   if (smaller.length === 0) return options;
   const caseOverrides = { ...options.caseOverrides, ...Object.fromEntries(smaller) };
-  const { ledgerAgeUs, accounts } = caseOverrides;
+  const { ledgerAgeUs, rows, accounts = 0 } = caseOverrides;
+  const share = accounts / sizeOf(options, 'accounts');
   // The same past on fewer accounts would make every transfer read more rows.
-  if (ledgerAgeUs && accounts)
-    caseOverrides.ledgerAgeUs = Math.round(ledgerAgeUs * (accounts / sizeOf(options, 'accounts')));
+  if (ledgerAgeUs && accounts) caseOverrides.ledgerAgeUs = Math.round(ledgerAgeUs * share);
+  if (rows && accounts) caseOverrides.rows = Math.round(rows * share);
   return { ...options, caseOverrides };
 }
 

@@ -7,6 +7,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { hasStoresForReplicas, topologyFor } from '../settings/options.ts';
+import { sizeFactorOf } from '../settings/production-sizes.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { aroundViolation } from './around-violation.ts';
 import type { FailingRun, FirstFailing, PlannedOptions, Reduction } from './failing-run.ts';
@@ -37,7 +38,10 @@ const lowerQuota: Reduction = async (run, firstFailing) => {
     ...options,
     runTimeUs: RUN_US,
     plan: { faults: [] },
-    memory: { ...options.memory, memQuotaBytes: Math.ceil(quotaBytes / divisor) },
+    memory: {
+      ...options.memory,
+      memQuotaBytes: Math.ceil(quotaBytes / divisor) * sizeFactorOf(options),
+    },
   }));
   return (await firstFailing(candidates)) ?? run;
 };

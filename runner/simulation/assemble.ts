@@ -17,6 +17,7 @@ import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import { changesSchema, schemaFaultsOf } from '../settings/dimensions.ts';
 import { type RunOptions, systemVariables } from '../settings/options.ts';
+import { scaledMemory } from '../settings/production-sizes.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
 import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
@@ -44,8 +45,8 @@ export function assemble(
         'only a run of the simulated cluster can be repeated',
     );
   }
-  const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs, runTimeUs, memory, commit } =
-    options;
+  const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs, runTimeUs, commit } = options;
+  const memory = scaledMemory(options);
   const { tmpStorageQuotaBytes: tmpStorageQuota } = memory;
   const variables = systemVariables({ ...memory, ...commit });
   const cluster = createCluster({

@@ -104,13 +104,16 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
   if (!isBuiltIn) return settings;
   // The preset's own defaults decide whether its quota probe runs.
-  if (isLedger && swarm.keepsPreset) return completed(seed, name, settings);
+  if (isLedger && (swarm.keepsPreset || pins.rows)) return completed(seed, name, settings);
   const probes =
     mayBreach && (kind.capabilities?.probesQuota === true || stream('probe').chance(1, 2));
   return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings });
 }
 
 function generateLedger(stream: Streams, base: Settings, swarm: Swarm): Generated {
+  // The user asks about one table under one quota, so only the cluster and its faults may vary.
+  if (base.rows !== undefined)
+    return { ...generateCluster(stream, base), ...generateFaults(stream, base, swarm) };
   const isLong = (base.runTimeUs ?? 0) > LONG_RUN_US || Boolean(base.ledgerAgeUs);
   if (isLong && swarm.pins.preset === 'oom') return generateLongLedger(stream, base, swarm);
   if (swarm.keepsPreset)

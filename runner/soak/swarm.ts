@@ -41,6 +41,8 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   statusAddresses: 'it only applies to real servers',
   expectedFindings: 'it only changes the verdict',
   required: 'it only changes the verdict',
+  onCancel: 'it only changes the verdict',
+  rows: 'it describes a table in production',
   tidbSwitches: 'it only applies to a local cluster, where it is drawn unless it is set',
   profile: 'the other simulated versions are known to panic',
   knownPanic: 'only the user may accept a panic',

@@ -53,6 +53,8 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   expectedFindings: [],
   required: [],
   tidbSwitches: [],
+  rows: ['1000', '2K'],
+  onCancel: ['continue'],
   accounts: ['2', '3', '50', '1000'],
   ledgerAgeUs: ['0s', '1us', '1m'],
   concurrency: ['1', '2', '5', '20', '100'],

@@ -103,6 +103,7 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
   'truth.replicas': 'it is the equivalent of `truth.rows` for cases other than the ledger',
   'ledger.verification-rate':
     'its worst verdict is *unknown*, because a slow database can still be correct',
+  'ledger.verification-completes': 'it judges the size of a table, which is no defect of TiDB',
   'ledger.final-total':
     'if every chain is intact and the two entries of every transfer cancel out, the total is 0',
   'ledger.posting-pairs':

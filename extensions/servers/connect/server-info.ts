@@ -21,6 +21,7 @@ export const TIDB_ONLY = [
   'serverLimitProbe',
   'search',
   'memQuotaBytes',
+  'onCancel',
 ] as const;
 
 export interface ServerVersion {

@@ -44,6 +44,8 @@ export function onTarget(
 ): RunOptions {
   const { pins, product } = swarm;
   const unsupported = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
+  // The accounts of a table in production follow from its rows.
+  if (pins.rows !== undefined) unsupported.push('accounts');
   const dropped = unsupported.filter((setting) => !(setting in pins));
   const supported = without(settingsFor(targetOf(pins), generated), dropped);
   const isDense = swarm.allowsMix && !capabilitiesOf(name).searchesMemory;

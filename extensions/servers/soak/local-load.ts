@@ -41,7 +41,7 @@ export function withLocalLoad(seed: string, name: string, base: Settings, swarm:
     ...paced,
     concurrency,
     keyCount: Math.max(keyCount, keysOfTransaction(name, base) * concurrency),
-    accounts: Math.max(accounts, ACCOUNTS_PER_CLIENT * concurrency),
+    ...(!pins.rows && { accounts: Math.max(accounts, ACCOUNTS_PER_CLIENT * concurrency) }),
   };
 }
 

@@ -37,8 +37,10 @@ export class VerificationWatch {
     private readonly options: RunOptions,
     isDisposable: boolean,
   ) {
-    this.isScaled =
-      isDisposable && options.preset === 'oom' && options.memory.memQuotaBytes === undefined;
+    const { rows, onCancel } = options.caseOverrides;
+    // These settings ask whether the verification survives under the quota that it really has.
+    const keepsQuota = (options.memory.memQuotaBytes ?? rows) !== undefined || onCancel === 'fail';
+    this.isScaled = isDisposable && options.preset === 'oom' && !keepsQuota;
   }
 
   /** A cancelled verification has checked no money, so the next keeps the server's own quota. */
