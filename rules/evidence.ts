@@ -83,14 +83,20 @@ export function shareTransaction(a: Evidence | undefined, b: Evidence | undefine
   return a?.transactions?.some((x) => b?.transactions?.some((y) => isSame(x, y))) === true;
 }
 
+/** A number, or its digits if it is above 2^53, as the IDs of TiDB v6.5 with PD are. */
+export type ConnectionId = number | string;
+
+export function connectionIdOf(digits: string): ConnectionId {
+  return Number.isSafeInteger(Number(digits)) ? Number(digits) : digits;
+}
+
 /** A statement of a violation. */
 export interface InvolvedStatement {
   /** Its text. */
   readonly sql: string;
   /** The node that ran it. */
   readonly node?: string;
-  /** Id of its connection. */
-  readonly connection?: number;
+  readonly connection?: ConnectionId;
   /** When it began, in µs from the start of the run. */
   readonly beganUs?: number;
   /** Its memory quota in bytes; only on a real TiDB. */

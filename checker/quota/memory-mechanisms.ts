@@ -96,7 +96,7 @@ export const MEMORY_MECHANISMS = {
   'memory-alarm': {
     title: 'alarm and its records',
     rules: ['quota.alarm'],
-    unseenOnServers: 'an alarm that was due but not raised',
+    unseenOnServers: 'an alarm that was due but not raised; before v6.4, its records',
   },
   'memory-usage': {
     title: 'table MEMORY_USAGE',

@@ -10,6 +10,7 @@
  * A statement has a record if it reached a limit, or if anything acted on it. The ledger's
  * verification always has one. Only a statement that reached its own quota is a *breach*.
  */
+import type { ConnectionId } from '../../rules/evidence.ts';
 
 /** The first time that one kind of action ran for a statement, for one reason. */
 export interface PressureAction {
@@ -34,7 +35,7 @@ export interface PressureRecord {
   readonly untilUs: number;
   readonly isVerification: boolean;
   /** Absent for the search on a real server. */
-  readonly connection?: number | undefined;
+  readonly connection?: ConnectionId | undefined;
   /** 0 if it had none. */
   readonly quotaBytes: number;
   /** Absent if a real server did not report it. */

@@ -420,7 +420,6 @@ describe('the server memory limit', () => {
       least: 2 * MIB,
       consumed: 14 * MIB,
       peak: 17 * MIB,
-      exempt: false,
       statementPeak: 17 * MIB,
       rival: 16 * MIB,
       ...changes,
@@ -441,12 +440,11 @@ describe('the server memory limit', () => {
     expect(checkLimit({})).toBe('valid');
   });
 
-  it('is violated by a victim that is not the largest, is too small, or is exempt', () => {
+  it('is violated by a victim that is not the largest, or is too small', () => {
     expect(checkLimit({ picks: [pick({ rival: 18 * MIB })] })).toContain("another's was 18.0 MiB");
     expect(checkLimit({ picks: [pick({ consumed: MIB })] })).toContain(
       'less than the minimum of 2.0 MiB',
     );
-    expect(checkLimit({ picks: [pick({ exempt: true })] })).toContain('though it is exempt');
   });
 
   it('is violated by a victim that grows and still succeeds', () => {

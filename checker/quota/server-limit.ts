@@ -68,11 +68,10 @@ function wrongVictim(how: Message | string, expected: Message | string): Stateme
 }
 
 function victimChoiceViolations(
-  { consumed, peak, exempt, least, rival }: PickEvent,
+  { consumed, peak, least, rival }: PickEvent,
   version: string,
 ): StatementViolation[] {
   const violations: StatementViolation[] = [];
-  if (exempt) violations.push(wrongVictim('although it is exempt', 'an exempt statement survives'));
   if (peak < rival) {
     const usage = say`the peak of all its statements was ${{ bytes: peak }} and another's was ${{ bytes: rival }}`;
     const expected = say`the session with ${{ bytes: rival }} is killed`;

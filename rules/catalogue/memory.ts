@@ -131,8 +131,8 @@ export const QUOTA_RULES = declareRules(
       skips: 'its node was killed first, or it was only logged, as v6.5 does with the action LOG',
     },
     'quota.gc-trigger': {
-      text: 'a node collects garbage at tidb_server_memory_limit_gc_trigger, at most once a minute',
-      unit: 'collection',
+      text: "near tidb_server_memory_limit_gc_trigger, a node raises Go's memory limit at most once a minute",
+      unit: 'rise of GC_TOTAL',
       subject: 'gc-trigger',
     },
     'quota.alarm': {

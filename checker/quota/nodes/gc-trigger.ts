@@ -8,8 +8,9 @@ import type { NodeProblem } from './node-problem.ts';
 const INTERVAL_US = 60 * SECOND_US;
 
 /**
- * Follows `GC_TOTAL` of one process. On a real node the Go runtime decides when the trigger is
- * reached, so only the interval can be checked there.
+ * Follows `GC_TOTAL` of one process. It counts only the collections after which TiDB raised Go's
+ * memory limit for a minute; Go may collect at any rate. On a real node that can happen from half
+ * of the trigger on, so only the interval can be checked there.
  */
 export class GcTriggerRule {
   private total: number | undefined;
@@ -38,7 +39,7 @@ export class GcTriggerRule {
     if (collections > 0) this.latestUs = fromUs;
     if (sinceUs >= INTERVAL_US)
       return { collections, problem: check && thresholdProblem(check, collections > 0) };
-    const observed = `collected garbage twice within ${span(sinceUs)} for its memory limit`;
+    const observed = `increased GC_TOTAL twice within ${span(sinceUs)}`;
     return {
       collections,
       problem: collections > 0 ? { observed, expected: 'at most once a minute' } : undefined,
@@ -53,7 +54,7 @@ function thresholdProblem(
   if (hasCollected === (limit > 0 && heap >= limit * gcTrigger)) return undefined;
   const trigger = formatSize(limit * gcTrigger);
   return {
-    observed: `collected ${hasCollected ? '' : 'no '}garbage with a heap of ${formatSize(heap)} and a GC trigger of ${trigger}`,
-    expected: `a collection exactly when the heap has reached ${trigger}`,
+    observed: `${hasCollected ? 'increased' : 'did not increase'} GC_TOTAL with a heap of ${formatSize(heap)} and a GC trigger of ${trigger}`,
+    expected: `an increase exactly when the heap has reached ${trigger}`,
   };
 }

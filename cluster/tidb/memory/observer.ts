@@ -52,8 +52,6 @@ export interface PickEvent extends DuringStatement {
   readonly peak: number;
   /** The peak of its statement so far, which may have spilled since. */
   readonly statementPeak: number;
-  /** Its statement is exempt from the limit. */
-  readonly exempt: boolean;
   /** The most that another eligible session has been seen to grow to since then, and holds. */
   readonly rival: number;
 }

@@ -85,6 +85,24 @@ test('chunks are tracked by capacity, and row pointers too from v6.1', () => {
   expect(later - old).toBe(8 * 1024);
 });
 
+test('a computed key is tracked with its rows by Sort and TopN, and is not returned', () => {
+  const rows = source(scrambled(2048));
+  const compiled = {
+    type: TEXT,
+    evaluate: () => 'x'.repeat(1000),
+    column: undefined,
+    constant: false,
+  };
+  const keys = [{ compiled, descending: false }, ...BY_FIRST];
+  const plain = runOperator(new Sort(rows, BY_FIRST));
+  const all = { offset: undefined, count: literal(2048) };
+  for (const plan of [new Sort(rows, keys), new TopN(rows, keys, all, '')]) {
+    const run = runOperator(plan);
+    expect(run.rows).toEqual(plain.rows);
+    expect(run.peak(0).memory).toBeGreaterThan(2048 * 1000);
+  }
+});
+
 test('TopN returns the same rows as a full sort, and holds only those', () => {
   const rows = scrambled(30_000);
   const whole = runOperator(new Sort(source(rows), BY_FIRST));

@@ -14,29 +14,33 @@ import { pagesOf } from '../rows/columns.ts';
 import { HeldRows, SpillableRows } from '../rows/spillable-rows.ts';
 import { orderText, type SortKey, sortedNumbers } from './order.ts';
 import { merged, SortedRuns, type Sorting } from './sorted-runs.ts';
+import { StoredKeys } from './stored-keys.ts';
 
 /** A stable sort of the whole input. */
 export class Sort extends Plan {
   readonly name = 'Sort';
   readonly holds = ['sort', 'container', 'file'] as const;
   override readonly info: string;
+  private readonly stored: StoredKeys;
 
   constructor(
     private readonly child: Plan,
-    private readonly keys: readonly SortKey[],
+    keys: readonly SortKey[],
   ) {
     super([child]);
     this.info = orderText(keys);
+    this.stored = new StoredKeys(keys, child.types);
   }
 
   protected start(ctx: StatementContext): Executor {
-    const { id, keys, types } = this;
-    const child = this.child.open(ctx);
+    const { id, stored } = this;
+    const { keys, types } = stored;
+    const child = stored.append(ctx, this.child.open(ctx));
     const tracker = ctx.memory.newExecutorTracker(id);
     const sorting = { ctx, child, keys, types, tracker, disk: ctx.memory.newDiskTracker(id) };
-    return ctx.tableBytes.hasParallelSpill
-      ? new FlaggedSort(sorting)
-      : new PartitionedSort(sorting);
+    return stored.remove(
+      ctx.tableBytes.hasParallelSpill ? new FlaggedSort(sorting) : new PartitionedSort(sorting),
+    );
   }
 }
 

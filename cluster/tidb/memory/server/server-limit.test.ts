@@ -165,36 +165,33 @@ describe.each([
     expect(victim.grow(MB)).toBeUndefined();
   });
 
-  test('small sessions and DDL are exempt', () => {
+  test('small sessions are never killed', () => {
     const at = new LimitWorld(profile);
     const sessions = Array.from({ length: 7 }, (_, i) => at.session(i));
     for (const session of sessions) session.grow(100 * MB);
-    const ddl = at.session(9, { kind: 'create-index' });
-    ddl.grow(500 * MB);
     at.pass(10 * SECOND);
-    for (const session of [...sessions, ddl]) expect(session.grow(1)).toBeUndefined();
+    for (const session of sessions) expect(session.grow(1)).toBeUndefined();
     expect(at.node.limit.usage.killTotal).toBe(0);
   });
 
   test.each([
-    ['DDL', { kind: 'create-table' }],
+    ['an UPDATE', { kind: 'update' }],
     ['a common table expression', { kind: 'select', with: { tables: [] } }],
     ['a window function', { kind: 'select', items: [{ kind: 'window' }] }],
-    ['EXPLAIN ANALYZE of one', { kind: 'explain', statement: { kind: 'window' } }],
-  ])('%s is exempt however large it is, and the next largest session is killed', (_what, tree) => {
+  ])('%s is killed like any other statement', (_what, tree) => {
     const at = new LimitWorld(profile);
-    const [spared, other] = [at.session(1, tree), at.session(2)];
-    spared.grow(700 * MB);
+    const [largest, other] = [at.session(1, tree), at.session(2)];
     other.grow(130 * MB);
+    largest.grow(500 * MB);
     at.pass(SECOND);
-    expect(spared.grow(1)).toBeUndefined();
-    expect(codeOf(other.grow(1))).toBe(code);
+    expect(other.grow(1)).toBeUndefined();
+    expect(codeOf(largest.grow(1))).toBe(code);
     expect(at.node.limit.history).toMatchObject([
-      { connection: 2, digest: expect.stringMatching(/^[0-9a-f]{64}$/) },
+      { connection: 1, digest: expect.stringMatching(/^[0-9a-f]{64}$/) },
     ]);
   });
 
-  test('the limit triggers GC at most once a minute', () => {
+  test('GC_TOTAL rises at most once a minute', () => {
     const at = new LimitWorld(profile);
     const session = at.session(1);
     session.grow(450 * MB);
@@ -206,15 +203,6 @@ describe.each([
     at.pass(120 * SECOND);
     expect(at.node.limit.usage).toMatchObject({ gcTotal: 2, shrinking: false, current: 0 });
   });
-});
-
-test.each(['insert', 'update', 'delete'])('%s is exempt until v7.1, and killed in v8.5', (kind) => {
-  const codes = (['v6.5.0', 'v8.5.0'] as const).map((profile) => {
-    const session = new LimitWorld(profile).session(1, { kind });
-    session.grow(601 * MB);
-    return codeOf(session.grow(1));
-  });
-  expect(codes).toEqual([undefined, 8176]);
 });
 
 test('a session that grows past the limit is killed at once and recorded in the history', () => {
@@ -338,7 +326,7 @@ test('the observer is notified of the victim and the size of the largest other s
   at.pass(SECOND / 100);
   first.grow(100 * MB);
   expect(picks).toMatchObject([
-    { connection: 2, consumed: 310 * MB, peak: 310 * MB, rival: 300 * MB, exempt: false },
+    { connection: 2, consumed: 310 * MB, peak: 310 * MB, rival: 300 * MB },
   ]);
 });
 

@@ -11,6 +11,7 @@ import { type ExecutionRecord, enforcementOf } from '../../../../checker/contrac
 import { isAnalyze, preparedForm } from '../../../../checker/contract/scenario-sql.ts';
 import type { Symptom } from '../../../../checker/errors/symptoms.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
+import { connectionIdOf } from '../../../../rules/evidence.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
 import { watchUsage } from '../evidence/statement-usage.ts';
 import { watchSession } from '../evidence/tracked-usage.ts';
@@ -175,7 +176,7 @@ export class RealConnection implements ObservedConnection {
     const sent = {
       sql: record.sql,
       ...(node && { node }),
-      connection: Number(this.id),
+      connection: connectionIdOf(this.id),
       beganUs: fromUs,
       quotaBytes: record.quotaBytes,
     };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { Collector } from '../../../../rules/collector.ts';
+import { connectionIdOf } from '../../../../rules/evidence.ts';
 import { LoggedActions } from './logged-actions.ts';
 
 const HEAD = '[2025/01/05 14:13:01.000 +00:00] [INFO]';
@@ -25,6 +26,21 @@ describe('the actions in the log of a real TiDB', () => {
       { atUs: 5, action: 'spill', reason: 'quota', operator: 'MergeJoin' },
     ]);
     expect(actions.claim(join, 0, 9)).toEqual([]);
+  });
+
+  it('are not mixed up between neighbouring connections whose IDs exceed 2^53', () => {
+    const actions = new LoggedActions(new Collector());
+    actions.read(
+      `${HEAD} [x.go:1] ["memory exceeds quota"] [conn_id=4755801206503243777]`,
+      'tidb-0',
+      5,
+    );
+    const claimedBy = (id: string) => {
+      const sent = { sql: 'SELECT 1', connection: connectionIdOf(id) };
+      return actions.claim({ ...execution(sent.sql, 4096), enforcement: 'logs', sent }, 0, 9);
+    };
+    expect(claimedBy('4755801206503243779')).toEqual([]);
+    expect(claimedBy('4755801206503243777')).toMatchObject([{ action: 'log' }]);
   });
 
   it('name no operator for a row container that could belong to several', () => {

@@ -21,7 +21,7 @@ const LAST_ACTION = 'memory exceeds quota';
 /** The actions in TiDB's log, until the record of their statement takes them. */
 export class LoggedActions {
   /** The last action states its connection, and a spill or the rate limit only its quota. */
-  private readonly byConnection = new Map<number | undefined, PressureAction[]>();
+  private readonly byConnection = new Map<string | undefined, PressureAction[]>();
   private readonly byQuota = new Map<number | undefined, PressureAction[]>();
   private sweptUs = 0;
 
@@ -40,7 +40,7 @@ export class LoggedActions {
       ofQuota().push({ atUs, action: 'rate limit', reason: 'quota' });
       this.checkTokens(entry, atUs);
     } else if (entry.message === LAST_ACTION) {
-      const ofConnection = cached(this.byConnection, entry.number('conn', 'conn_id'), () => []);
+      const ofConnection = cached(this.byConnection, entry.text('conn', 'conn_id'), () => []);
       ofConnection.push({ atUs, action: 'log', reason: 'quota' });
     }
   }
@@ -51,7 +51,7 @@ export class LoggedActions {
     const isOwn = (one: PressureAction): boolean => one.atUs >= fromUs && mayHaveHad(record, one);
     const own = [
       ...take(this.byQuota, quotaBytes, isOwn),
-      ...take(this.byConnection, sent?.connection, isOwn),
+      ...take(this.byConnection, sent?.connection?.toString(), isOwn),
     ].sort((a, b) => a.atUs - b.atUs);
     this.sweep(fromUs);
     // CANCEL writes the same line as LOG.
