@@ -23,5 +23,19 @@ test.each([
   'v7.1.0-alpha-1072-gb52e9d',
   '',
 ])('a build with the version %s does not', (version) => {
-  expect(cancelsWithoutPanic(version)).toBe(false);
+  expect(hasFeature(version, 'typed cancellation')).toBe(false);
+});
+
+test.each([
+  ['v6.1.7', false],
+  ['v6.5.3', false],
+  ['TiDB v6.5.4', true],
+  ['v6.5.10', true],
+  ['v6.6.0', false],
+  ['v7.0.0', false],
+  ['v7.1.0', true],
+  ['v7.5.5', true],
+  ['', false],
+])('whether %s tells a client that its query has been cancelled is %s', (version, isTold) => {
+  expect(cancelsWithoutPanic(version)).toBe(isTold);
 });

@@ -116,9 +116,12 @@ function isFrom(version: string, first: string): boolean {
   return Number(PATCH.exec(version)?.[1] ?? 0) >= Number(PATCH.exec(first)?.[1]);
 }
 
-/** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
+/** These send the bare `Out Of Memory Quota!` of TiDB issue 32624. So do v6.6 and v7.0. */
+export const QUOTA_PANIC = { fixedIn: ['v6.5.4', 'v7.1.0'] } as const satisfies AffectedReleases;
+
+/** Whether a client is told that its query has been cancelled, whatever the number of the error. */
 export function cancelsWithoutPanic(version: string | undefined): boolean {
-  return hasFeature(version, 'typed cancellation');
+  return version !== '' && !isAffected(version, QUOTA_PANIC);
 }
 
 /** Before v6.4, `MEM` and `DISK` in PROCESSLIST are those of a session's latest statement. */

@@ -39,7 +39,7 @@ export const SITUATIONS = {
     provoke: { ...PROBE, 'oom-action': 'cancel' },
   },
   panic: {
-    text: 'the session panic of TiDB before v7.6',
+    text: 'the session panic of TiDB issue 32624',
     provoke: { ...PROBE, 'tidb-version': 'v5.5.0-nightly', 'known-panic': 'expect' },
   },
   'verification-breach': {

@@ -119,7 +119,7 @@ export interface Uptime {
 export interface Expectations {
   /** Signatures that are shown, but do not fail a run. */
   readonly expectedFindings?: readonly string[] | undefined;
-  /** Whether the quota panic of TiDB before v7.6 is accepted. */
+  /** Whether the quota panic of TiDB issue 32624 is accepted. */
   readonly expectsKnownPanic?: boolean | undefined;
   /** As the server reports it. */
   readonly version?: string | undefined;
@@ -145,7 +145,7 @@ export class ContractChecker {
   private readonly relayedAlarms = new Map<string, readonly [LoggedAlarm, atUs: number]>();
   private readonly indexAlarms = new IndexAlarms();
 
-  constructor(private readonly expectations: Expectations = {}) {
+  constructor(protected readonly expectations: Expectations = {}) {
     this.groups = new FindingGroups(expectations.expectedFindings ?? [], expectations.version);
   }
 
@@ -176,6 +176,7 @@ export class ContractChecker {
     const judged = judge(
       record,
       (violation) => isAccepted(violation) || this.groups.expects(violation, record),
+      this.expectations.version,
     ).map(named);
     const violations = judged.filter((violation) => !isAccepted(violation));
     const listed = judged.map(signatureOf);

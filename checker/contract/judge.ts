@@ -23,7 +23,7 @@
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
-import { codeOf, isRuntimeError, quotaEnding } from '../errors/errors.ts';
+import { codeOf, isRuntimeError, lacksType, quotaEnding } from '../errors/errors.ts';
 import { isClusterError, symptomsOfError } from '../errors/symptoms.ts';
 import { accountingViolations } from './accounting.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
@@ -63,13 +63,16 @@ const MIB = 2 ** 20;
 /**
  * The violations of an execution, worst first. What may follow from a panic is not listed again,
  * unless that panic is expected: then nobody would look at it.
+ *
+ * @param version of the server; without it, a cancellation need not be typed
  */
 export function judge(
   record: ExecutionRecord,
   isExpected: IsExpected = () => false,
+  version?: string,
 ): ContractViolation[] {
   const crash = record.crash && crashViolation(record.crash);
-  const panics = crash && !isExpected(crash) ? [] : panicsOf(record, isExpected);
+  const panics = crash && !isExpected(crash) ? [] : panicsOf(record, isExpected, version);
   const causes = panics.filter((panic) => !isExpected(panic));
   const isLossExplained =
     panics.some(closesConnection) || causes.some(({ kind }) => kind === 'session panic');
@@ -157,15 +160,18 @@ function partialWrite({
 function panicsOf(
   { panics = [], error = '' }: ExecutionRecord,
   isExpected: IsExpected,
+  version: string | undefined,
 ): ContractViolation[] {
-  const logged = originalPanics(panics, isExpected);
-  if (!logged.every(isExpected) || quotaEnding(error, true) !== 'panicked') return logged;
+  const logged = originalPanics(panics, isExpected, version);
+  const isUntyped = codeOf(error) === ER.UNKNOWN_ERROR && lacksType(error, version);
+  const isPanic = isUntyped || quotaEnding(error, true) === 'panicked';
+  if (!logged.every(isExpected) || !isPanic) return logged;
   const response = {
     message: 'the response was a Go runtime error',
     value: error.replace(/^\d+ /, ''),
     stack: '',
   };
-  return originalPanics([...panics, response], isExpected);
+  return originalPanics([...panics, response], isExpected, version);
 }
 
 function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractViolation | undefined {

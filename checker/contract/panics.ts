@@ -1,5 +1,5 @@
 /** The clause "no panic other than a known cancellation", which `explain` applies to logs too. */
-import { isIntendedPanic, logsQuotaPanic } from '../errors/errors.ts';
+import { isIntendedPanic, lacksType, logsQuotaPanic } from '../errors/errors.ts';
 import type { Crash, LoggedPanic } from './execution.ts';
 import type { ContractViolation, IsExpected } from './finding.ts';
 import { frameName, repeatedCloser, tidbFrames, topClusterFrame, topFrame } from './go-stack.ts';
@@ -7,7 +7,7 @@ import { symptomOfText } from './signature.ts';
 
 export const NO_PANIC = {
   rule: 'quota.no-panic',
-  expected: 'a result or the typed error 8175 or 8176, and the session stays usable',
+  expected: 'a result or the error of a cancelled query, and the session stays usable',
 } as const;
 
 /** The symptom of TiDB issue 32624. Its frame is only that of the last allocation. */
@@ -22,15 +22,18 @@ const CANCELLED_PREPARE = 'executor.PrepareExec.Next';
 const CANCELLING_FRAME = /^util\/memory\.|PanicOnExceed\)\.Action$/;
 
 /** Undefined if the panic is how TiDB cancels a statement, and a worker has recovered it. */
-export function panicViolation({
-  message,
-  value,
-  stack,
-}: LoggedPanic): ContractViolation | undefined {
+export function panicViolation(panic: LoggedPanic): ContractViolation | undefined {
+  return violationOn(undefined, panic);
+}
+
+function violationOn(
+  version: string | undefined,
+  { message, value, stack }: LoggedPanic,
+): ContractViolation | undefined {
   const symptom = topFrame(stack) ?? symptomOfText(value || message);
   const facts = { ...NO_PANIC, symptom, ...(stack !== '' && { stack }) };
   const quoted = value === '' ? '' : `: "${withoutAdvice(value)}"`;
-  if (logsQuotaPanic(value) && message !== CONNECTION_LOOP) {
+  if ((logsQuotaPanic(value) || lacksType(value, version)) && message !== CONNECTION_LOOP) {
     const observed = `exceeding the memory quota caused a panic${quoted}`;
     return { ...facts, kind: 'session panic', symptom: UNTYPED_CANCELLATION, observed };
   }
@@ -62,10 +65,11 @@ export function panicViolation({
 export function originalPanics(
   panics: readonly LoggedPanic[],
   isExpected: IsExpected,
+  version: string | undefined,
 ): ContractViolation[] {
   const originals: (readonly [LoggedPanic, ContractViolation])[] = [];
   for (const panic of panics.toSorted((a, b) => Number(a.stack === '') - Number(b.stack === ''))) {
-    const violation = panicViolation(panic);
+    const violation = violationOn(version, panic);
     if (violation === undefined) continue;
     const follows = ([earlier, cause]: (typeof originals)[number]): boolean => {
       const isRepeated =

@@ -56,7 +56,8 @@ const CONCAT = {
 const HOOK = stackOf('session.(*session).SetMemoryFootprintChangeHook.func1');
 
 test.each<[number, string, string, Seen]>([
-  [32624, 'v7.5.7', 'v7.6.0', { ending: 'panicked', error: '1105 Out Of Memory Quota!' }],
+  [32624, 'v6.5.3', 'v6.5.4', { ending: 'panicked', error: '1105 Out Of Memory Quota!' }],
+  [32624, 'v7.0.0', 'v7.1.0', { ending: 'panicked', error: '1105 Out Of Memory Quota!' }],
   [59655, 'v8.5.1', 'v8.5.2', SORT_HANG],
   [61749, 'v8.5.2', 'v8.5.3', CONCAT],
   [63216, 'v8.5.3', 'v8.5.4', SORT_FILES],

@@ -4,7 +4,7 @@
  * That page also says how the versions were established.
  */
 
-import { type AffectedReleases, firstReleaseWith } from '../../base/releases.ts';
+import { type AffectedReleases, QUOTA_PANIC } from '../../base/releases.ts';
 import type { Circumstance } from './execution.ts';
 import type { KnownDefect } from './finding.ts';
 import type { Protocol } from './scenario.ts';
@@ -139,9 +139,10 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   },
   {
     signatures: ['session panic: untyped cancellation'],
-    description: 'A statement that exceeds its quota ends in a panic and error 1105.',
+    description:
+      'A statement that exceeds its quota ends in the bare panic "Out Of Memory Quota!".',
     issue: 32624,
-    fixedIn: [`${firstReleaseWith('typed cancellation')}.0`],
+    ...QUOTA_PANIC,
   },
   {
     signatures: ['session panic: session.session.SetMemoryFootprintChangeHook'],

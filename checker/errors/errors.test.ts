@@ -9,8 +9,8 @@ test.each([
   ['v5.4 to v6.5.3 and v6.6', '1105 Out Of Memory Quota![conn_id=7]', 'panicked'],
   ['v7.0', '1105 Out Of Memory Quota![conn=7]', 'panicked'],
   ['server-memory-quota', '1105 Out Of Global Memory Limit!', 'panicked'],
-  ['v6.5.4 and later patches, and v7.1 to v7.5', `1105 ${QUERY}`, 'panicked'],
-  ['the server limit of those', `1105 ${SERVER}`, 'panicked'],
+  ['v6.5.4 and later patches, and v7.1 to v7.5', `1105 ${QUERY}`, 'cancelled'],
+  ['the server limit of those', `1105 ${SERVER}`, 'cancelled'],
   ['tidb_mem_quota_analyze', '1105 analyze panic due to memory quota exceeds, please', 'cancelled'],
   ['v7.6 and later', `8175 ${QUERY}`, 'cancelled'],
   [
@@ -28,8 +28,9 @@ test.each([
 });
 
 test.each([
-  [`["copIteratorWork meet panic"] [r="\\"${QUERY}\\""]`, true],
-  [`["copIteratorWork meet panic"] [r="${CANCELLED}[conn=8175]"]`, true],
+  [`["copIteratorWork meet panic"] [r="\\"${QUERY}\\""]`, false],
+  [`["copIteratorWork meet panic"] [r="Out Of Memory Quota![conn=8175]"]`, true],
+  [`panic: ${QUERY}`, true],
   [`panic: [executor:8175]${QUERY}`, true],
   [`["executor panicked"] [error="[executor:8175]${QUERY}"]`, false],
   [`[r="{\\"code\\":8175,\\"message\\":\\"${QUERY}\\",\\"rfccode\\":\\"executor:8175\\"}"]`, false],

@@ -2,14 +2,15 @@
  * This file defines when a statement that exceeds a memory limit counts as cleanly cancelled, for
  * every command and every version of TiDB.
  *
- * TiDB stops a statement at a memory limit with a Go panic, which it recovers. Up to v7.5 the value
- * of that panic is a string, so the client receives the generic error 1105: a *session panic*. From
- * v7.6 it is the typed error 8175 or 8176: a *clean cancellation*. The check goes by the type of
- * the error, not by its message, because v6.5.4 and v7.1 already use the wording of the typed
- * errors in the string. Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
+ * TiDB stops a statement at a memory limit with a Go panic, which it recovers. In old versions the
+ * client receives the bare value of that panic, `Out Of Memory Quota!`: a *session panic*. From
+ * v6.5.4 and v7.1 it is told that its query has been cancelled: a *clean cancellation*. That message
+ * has the generic code 1105 up to v7.5, and the type 8175 or 8176 from v7.6.
+ * Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
  */
 
 import { ER } from '../../base/error-codes.ts';
+import { hasFeature } from '../../base/releases.ts';
 
 /** The errors of the query quota, of the server limit, and of the memory arbitrator of v9. */
 const TYPED_CODES: ReadonlySet<number> = new Set([
@@ -25,8 +26,8 @@ const TYPED_CODES: ReadonlySet<number> = new Set([
 const TYPE_IN_TEXT = /executor:81(?:75|76|80)/;
 
 /** The messages of the memory limits. Spaces are optional, because line wrapping removes them. */
-const MEMORY_MESSAGE =
-  /Out ?Of ?(?:Memory ?Quota|Global ?Memory ?Limit)!|exceeding ?the ?allowed ?memory ?limit/;
+const PANIC_MESSAGE = /Out ?Of ?(?:Memory ?Quota|Global ?Memory ?Limit)!/;
+const CANCELLED_MESSAGE = /exceeding ?the ?allowed ?memory ?limit/;
 
 /** Errors of a spill that exceeds the disk quota. They are untyped in every version. */
 export const NO_SPACE: ReadonlySet<string> = new Set([
@@ -66,7 +67,7 @@ export function isOutOfSpace(error: string): boolean {
 }
 
 function namesMemoryLimit(text: string): boolean {
-  return TYPE_IN_TEXT.test(text) || ANALYZE_LIMIT.test(text);
+  return TYPE_IN_TEXT.test(text) || CANCELLED_MESSAGE.test(text) || ANALYZE_LIMIT.test(text);
 }
 
 /** Whether the value of a panic is one with which TiDB stops a statement on purpose. */
@@ -74,9 +75,23 @@ export function isIntendedPanic(value: string): boolean {
   return namesMemoryLimit(value) || KILL_IN_TEXT.test(value) || isOutOfSpace(value);
 }
 
-/** Whether an error that ended a statement at a limit is anything but a clean cancellation. */
+/** Whether a text tells of a cancellation without the type that this version must give it. */
+export function lacksType(text: string, version: string | undefined): boolean {
+  const isDue = version !== undefined && hasFeature(version, 'typed cancellation');
+  return isDue && isUntyped(text);
+}
+
+function isUntyped(text: string): boolean {
+  return CANCELLED_MESSAGE.test(text) && !TYPE_IN_TEXT.test(text);
+}
+
+/**
+ * Whether an error that ended a simulated statement at a limit is anything but a clean cancellation.
+ * No simulated version cancels without a type.
+ */
 export function isPanicError(code: number, message: string): boolean {
-  return !isIntendedPanic(`[executor:${code}]${message}`);
+  const text = `[executor:${code}]${message}`;
+  return !isIntendedPanic(text) || isUntyped(text);
 }
 
 /**
@@ -100,7 +115,8 @@ export function quotaEnding(
 
 /** Whether text from TiDB's log shows a session panic, or a cancellation that nothing recovered. */
 export function logsQuotaPanic(text: string): boolean {
-  return MEMORY_MESSAGE.test(text) && (!TYPE_IN_TEXT.test(text) || text.startsWith('panic: '));
+  if (text.startsWith('panic: ') && CANCELLED_MESSAGE.test(text)) return true;
+  return PANIC_MESSAGE.test(text) && !TYPE_IN_TEXT.test(text);
 }
 
 /** With deferred uniqueness checks, TiDB wraps every error of a write in 8147. */

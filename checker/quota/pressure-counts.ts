@@ -113,7 +113,7 @@ export function verificationEndings(counts: Partial<PressureCounts>): EndingCoun
   return addCounters<EndingCounts>([atQuota, verificationBelowQuota]);
 }
 
-/** Before v7.6 the server's limit also ends a statement in a panic, even far below its quota. */
+/** In old versions the server's limit also ends a statement in a panic, even far below its quota. */
 export function sessionPanicsIn(counts: Partial<PressureCounts> | undefined): number {
   return (counts?.breaches?.panicked ?? 0) + (counts?.belowQuota?.panicked ?? 0);
 }

@@ -1,5 +1,5 @@
 import { ER, LOCK_RETRY_LIMIT } from '../../base/error-codes.ts';
-import { atLeast, cancelsWithoutPanic } from '../../base/releases.ts';
+import { atLeast, hasFeature } from '../../base/releases.ts';
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
@@ -89,7 +89,7 @@ export function cancelViolation(
   const rule = 'quota.clean-cancel';
   const { errorCode, errorText = '' } = statement;
   const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
-  const errors = cancelsWithoutPanic(version) ? typed : [OLD];
+  const errors = hasFeature(version, 'typed cancellation') ? typed : [OLD];
   const codes = errors.map(({ code }) => code).join(' or ');
   const expected = `error ${codes}`;
   if (errorCode === undefined) {
@@ -139,7 +139,7 @@ const MIN_AGGREGATION_DIVISOR = 5;
  */
 export function checkOrder(collector: CheckCollector, { statements, version }: Episodes): number {
   // Before v7.6 a panic stops only its own worker, and the others go on triggering actions.
-  const stopsAllWorkers = cancelsWithoutPanic(version);
+  const stopsAllWorkers = hasFeature(version, 'typed cancellation');
   for (const statement of statements) {
     if (reachedQuota(statement)) collector.examined['quota.order.no-action']++;
     if (statement.neglects > 0)

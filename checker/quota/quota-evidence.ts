@@ -15,7 +15,7 @@ import type {
 export interface QuotaEvidence {
   /** Version of the TiDB nodes, e.g. `v8.5.0`. */
   readonly version: string;
-  /** Whether the quota panic of TiDB before v7.6 is accepted: `--known-panic=expect`. */
+  /** Whether the quota panic of TiDB issue 32624 is accepted: `--known-panic=expect`. */
   readonly expectsKnownPanic?: boolean | undefined;
   /** Number of statements that used memory and ended, with any outcome. */
   readonly measured: number;

@@ -179,7 +179,9 @@ describe('no panic', () => {
     expect(outcomeOf('no-panic', { panics: [panic(8175, NEW_TEXT)] })).toBe('valid');
     const full = panic(1105, 'Out Of Quota For Local Temporary Space!');
     expect(outcomeOf('no-panic', { panics: [full] })).toBe('valid');
-    expect(outcomeOf('no-panic', { panics: [panic(1105, NEW_TEXT)] })).toContain('caused a panic');
+    expect(outcomeOf('no-panic', { panics: [panic(1105, NEW_TEXT)], version: 'v8.5.0' })).toContain(
+      'caused a panic',
+    );
   });
 
   it('is violated by a lost connection', () => {

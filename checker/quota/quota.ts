@@ -98,16 +98,16 @@ export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
 
 /**
  * A quota ends a statement with a specific error, and the session stays usable. In all versions,
- * workers stop through a panic that is recovered and logged. Up to v7.5 it carries a plain string,
- * which the recovering code treats as a crash; this is TiDB issue 32624. From v7.6 it carries the
- * typed error that the client receives, and is an ordinary cancellation.
+ * workers stop through a panic that is recovered and logged. In the old simulated versions it
+ * carries a bare string; this is TiDB issue 32624. In v8.5 it carries the typed error that the client
+ * receives, and is an ordinary cancellation.
  */
 function checkNoPanic(collector: CheckCollector, episodes: Episodes): number {
   const { statements, panics, version, expectsKnownPanic = false } = episodes;
   const known = new Set<string>();
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   for (const panic of panics) {
-    const violation = objectionTo(recordOfPanic(panic), 'quota.no-panic');
+    const violation = objectionTo(recordOfPanic(panic), 'quota.no-panic', version);
     if (violation === undefined) continue;
     const { atUs, message, errorCode } = panic;
     const statement = ended.get(nameOf(panic));
@@ -138,7 +138,7 @@ function checkNoPanic(collector: CheckCollector, episodes: Episodes): number {
 }
 
 /**
- * Whether a panic is the way in which a version before v7.6 cancels a statement.
+ * Whether a panic is the way in which an old version cancels a statement.
  *
  * @param statement undefined if it never ended, because its node was killed
  */

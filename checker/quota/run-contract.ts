@@ -47,7 +47,8 @@ export class RunContract extends ContractChecker {
     this.matrix.add(record, violations, untilUs);
     this.hasDegraded ||= hasDegraded(record);
     if (isUnaffected(record)) this.unaffected++;
-    const seen = seenRecord(record, fromUs, untilUs, this.loggedActions?.(record, fromUs, untilUs));
+    const logged = this.loggedActions?.(record, fromUs, untilUs);
+    const seen = seenRecord(record, fromUs, untilUs, logged, this.expectations.version);
     if (seen !== undefined) this.pressure.push(seen);
     this.hasPanicked ||= seen?.outcome === 'panicked';
   }

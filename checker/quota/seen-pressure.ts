@@ -24,10 +24,11 @@ export function seenRecord(
   fromUs: number,
   untilUs: number,
   logged: readonly PressureAction[] = [],
+  version?: string,
 ): PressureRecord | undefined {
   const { sql, quotaBytes, memoryBytes } = execution;
   if (!isBreaching(execution) && logged.length === 0 && !isVerification(sql)) return undefined;
-  const outcome = outcomeOf(execution);
+  const outcome = outcomeOf(execution, version);
   const hasFailed = outcome === 'cancelled' || outcome === 'panicked';
   const actions = distinctActions([...logged, ...(hasFailed ? [stopOf(execution, untilUs)] : [])]);
   const atQuota = actions.find(({ reason }) => reason === 'quota');
@@ -48,9 +49,10 @@ export function seenRecord(
 }
 
 /** An expected panic is no violation, but is still counted. */
-function outcomeOf(execution: ExecutionRecord): RecordOutcome {
+function outcomeOf(execution: ExecutionRecord, version: string | undefined): RecordOutcome {
   const { ending } = execution;
-  if (judge(execution).some(({ kind }) => kind === 'session panic')) return 'panicked';
+  const violations = judge(execution, undefined, version);
+  if (violations.some(({ kind }) => kind === 'session panic')) return 'panicked';
   const isOwn = ending === 'spilled' || ending === 'cancelled' || ending === 'completed';
   return isOwn ? ending : 'interrupted';
 }

@@ -37,8 +37,9 @@ export function recordOfPanic({ message, errorCode, errorText }: PanicEvent): Ex
 export function objectionTo(
   record: ExecutionRecord,
   rule: ContractRule,
+  version?: string,
 ): StatementViolation | undefined {
-  const violation = judge(record).find((each) => each.rule === rule);
+  const violation = judge(record, undefined, version).find((each) => each.rule === rule);
   if (violation === undefined) return undefined;
   // A panic has one signature, whether its node or its client reports it.
   const named = rule === 'quota.no-panic' && { variant: folderNameOf(signatureOf(violation)) };

@@ -112,7 +112,7 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   txnStyles: 'none',
   tableFeatures: 'none',
   nemeses: `${OWN_LEDGER_DEFAULTS.nemeses} for a simulated or local ledger, otherwise ${DEFAULTS.nemeses}`,
-  quotaProbe: 'on for the ledger and generated-sql from TiDB v7.6, otherwise off',
+  quotaProbe: 'on for the ledger and generated-sql from TiDB v6.5.4 and v7.1, otherwise off',
 };
 
 /** The value of a setting that is left out, for the help text; empty if there is none. */

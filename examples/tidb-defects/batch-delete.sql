@@ -1,7 +1,7 @@
 -- session panic: session.appendNewJob, on BATCH with LIMIT, under a quota of 1 byte
 -- TiDB v8.5.3: failed in 20 of 20 repetitions
 -- Run it on an empty database: mysql --comments --force -h 127.0.0.1 -P 4000 -u root test < repro.sql
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: the session panicked, and the server closed its connection: "[executor:8175]Your query has been cancelled due to exceeding the allowed memory limit for a single SQL query."
 CREATE DATABASE `executor__delete`;
 USE `executor__delete`;

@@ -2,7 +2,7 @@
 -- TiDB v8.5.0: failed in 20 of 20 repetitions
 -- Start the server with tmp-storage-quota = 156000 in its configuration file.
 -- SQL alone does not repeat it: read the result through a cursor (COM_STMT_FETCH).
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: the session panicked, and the server closed its connection: "Out Of Quota For Local Temporary Space!"
 CREATE TABLE digit (d INT PRIMARY KEY);
 INSERT INTO digit VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);

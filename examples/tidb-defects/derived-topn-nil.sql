@@ -1,7 +1,7 @@
 -- worker panic: logicalop.LogicalSelection.windowIsTopN, on SELECT with a window function and ORDER BY
 -- TiDB v9.0.0-beta.2.pre-g9a5c8821c6: failed in 20 of 20 repetitions
 -- Run it on an empty database: mysql --comments --force -h 127.0.0.1 -P 4000 -u root test < repro.sql
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: compile SQL failed: "runtime error: invalid memory address or nil pointer dereference"
 -- The server's log has the panic, even if the client gets another error.
 CREATE TABLE t1 (id INT PRIMARY KEY, k INT, n TINYINT, ratio DOUBLE);

@@ -2,7 +2,7 @@
 -- TiDB v8.5.0: seen in 2 executions, and not repeated
 -- Wavetank has changed no setting of the server for it, besides those in the script.
 -- Run it on an empty database: mysql --comments --force -h 127.0.0.1 -P 4000 -u root test < repro.sql
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: parallel hash aggregation panicked: "runtime error: invalid memory address or nil pointer dereference"
 -- The server's log has the panic, even if the client gets another error.
 CREATE TABLE digit (d INT PRIMARY KEY);

@@ -2,7 +2,7 @@
 -- TiDB v8.5.0: failed in 0 of 20 repetitions
 -- Wavetank has changed no setting of the server for it, besides those in the script.
 -- SQL alone does not repeat it: send KILL QUERY from another connection 10 ms after the statement under the quota begins.
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: the server died: panic: [executor:1317]Query execution was interrupted; exit code 2
 SET GLOBAL tidb_enable_tmp_storage_on_oom = OFF;
 CREATE TABLE digit (d INT PRIMARY KEY);

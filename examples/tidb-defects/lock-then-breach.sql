@@ -2,7 +2,7 @@
 -- TiDB v8.5.0: failed in 20 of 20 repetitions
 -- Start the server with tmp-storage-quota = 156000 in its configuration file.
 -- Run it on an empty database: mysql --comments --force -h 127.0.0.1 -P 4000 -u root test < repro.sql
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: the session panicked, and the server closed its connection: "[executor:8175]Your query has been cancelled due to exceeding the allowed memory limit for a single SQL query."
 CREATE TABLE digit (d INT PRIMARY KEY);
 INSERT INTO digit VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);

@@ -2,7 +2,7 @@
 -- TiDB v8.5.0: seen in 1 execution, and not repeated
 -- Start the server with tmp-storage-quota = 700000 in its configuration file.
 -- Run it on an empty database: mysql --comments --force -h 127.0.0.1 -P 4000 -u root test < repro.sql
--- Expected: a result or the typed error 8175 or 8176, and the session stays usable
+-- Expected: a result or the error of a cancelled query, and the session stays usable
 -- Observed: executor panicked: "runtime error: index out of range [0] with length 0"
 -- The server's log has the panic, even if the client gets another error.
 CREATE TABLE digit (d INT PRIMARY KEY);

@@ -24,14 +24,12 @@ export interface LimitError {
   readonly connection: string | undefined;
 }
 
-/** Only versions without typed errors have this message. */
-const SHORT_MESSAGE = /OutOfMemoryQuota!/;
 const FILE_ERROR =
   /nosuchfile|nospaceleft|permissiondenied|toomanyopenfiles|read-onlyfile|diskquota|input\/output|filetoolarge|alreadyclosed|notadirectory/;
 
 /** Error texts without their spaces. The first match counts. */
 const ERRORS: readonly (readonly [text: RegExp, limit: ReachedLimit])[] = [
-  [SHORT_MESSAGE, 'quota'],
+  [/OutOfMemoryQuota!/, 'quota'],
   [/OutOfGlobalMemoryLimit!/, 'server quota'],
   [/OutOfGlobalAnalyzeMemoryLimit!/, 'analyze'],
   [/OutOfGlobalStorageQuota!|OutOfQuotaForLocalTemporarySpace!/, 'disk'],
@@ -50,7 +48,6 @@ const MAY_HAVE_ERROR =
   /(?:Quota|Limit|Space)!|:81\d\d\]|tidb-server|exceed|arbitrator|accuracy|tmp-storage|InDisk|OnExceed/;
 /** `Error 8175 (HY000): `, `(8175, '`, `errno: 1105` and JDBC's exceptions. */
 const DRIVER_FORMAT = /\berr(?:or|no)\W{0,3}(?:1105|81\d\d)\b|\((?:1105|81\d\d),|SQL\w*Exception/i;
-const GENERIC_ERROR = /(?<![=\d])1105\b/;
 
 /** The rest of a longer error is its stack. */
 const ERROR_CHARS = 2000;
@@ -64,7 +61,7 @@ export function errorsIn(entry: LogEntry): string[] {
 export function limitErrorIn(entry: LogEntry): LimitError | undefined {
   if (!entry.has(MAY_HAVE_ERROR)) return undefined;
   for (const error of errorsIn(entry)) {
-    const found = parseLimitError(error, entry.message !== 'client error');
+    const found = parseLimitError(error);
     if (found !== undefined) return found;
   }
   // Some workers log only their stack. The global limits have another action.
@@ -80,20 +77,15 @@ export function limitErrorIn(entry: LogEntry): LimitError | undefined {
   };
 }
 
-/** @param isLogged whether TiDB may have logged it, which would have included its type */
-export function parseLimitError(error: string, isLogged = false): LimitError | undefined {
+export function parseLimitError(error: string): LimitError | undefined {
   if (!MAY_HAVE_ERROR.test(error)) return undefined;
   const compact = withoutSpaces(error.slice(0, ERROR_CHARS));
   const limit = ERRORS.find(([pattern]) => pattern.test(compact))?.[1];
   if (limit === undefined) return undefined;
-  const isFromClient = DRIVER_FORMAT.test(firstLine(error));
-  // A client may have dropped the code, without which the long message could be either ending.
-  const showsType =
-    (isLogged && !isFromClient) || GENERIC_ERROR.test(error) || SHORT_MESSAGE.test(compact);
   return {
     limit,
-    isPanic: showsType && logsQuotaPanic(compact),
-    isFromClient,
+    isPanic: logsQuotaPanic(compact),
+    isFromClient: DRIVER_FORMAT.test(firstLine(error)),
     text: firstLine(error),
     connection: /\[conn(?:_id)?=(\d+)\]/.exec(compact)?.[1],
   };

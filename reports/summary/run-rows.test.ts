@@ -110,7 +110,7 @@ test('a panic that only the log shows is not reported as no panic', () => {
 });
 
 test.each([
-  ['valid', '1 panicked as expected before TiDB v7.6'],
+  ['valid', '1 panicked, as you allowed'],
   ['invalid', '1 panicked\n'],
 ])('a run whose quota.no-panic is %s says %j', (verdict, words) => {
   const one = { ...breaches, total: 1, spilled: 0, cancelled: 0, panicked: 1 };

@@ -11,7 +11,7 @@ test('the terminal and JUnit count panics as panics, and name the known issue', 
   expect(text).toContain('spill 2, panic 131,');
   expect(text).not.toMatch(/cancel \d/);
   for (const output of [text, renderJunit(samplePanic())]) {
-    expect(output).toContain('131 session panics in this run. This is TiDB issue 32624. From v7.6');
+    expect(output).toContain('131 session panics in this run. This is TiDB issue 32624. From');
   }
 });
 

@@ -60,8 +60,7 @@ export const KNOWN_ISSUE = {
   number: 32624,
   name: 'TiDB issue 32624',
   url: 'https://github.com/pingcap/tidb/issues/32624',
-  fixed:
-    'From v7.6 such a statement fails with the typed error 8175 instead of the unknown error 1105.',
+  fixed: 'From v6.5.4 and v7.1 the statement still fails, but with an error that says why.',
   version: 'v5.5.0-nightly',
   onItsVersion: 'Run it on the version of issue 32624, where a cancellation is a panic',
   met: 'had the known panic of issue 32624, which is accepted',

@@ -14,8 +14,8 @@ export const ISSUE_SUMMARY =
   'that verifies the balances exceeded tidb_mem_quota_query. Both versions stop such a query with ' +
   'a Go panic, recover it, and keep the connection. They differ in what they throw. The old one ' +
   'throws a bare string, "Out Of Memory Quota!", so the client receives the unknown error 1105, as ' +
-  'for a bug in TiDB. That counts as a session panic. From v7.6 the error is typed, and the client ' +
-  'receives 8175, which names the quota.';
+  'for a bug in TiDB. That counts as a session panic. From v6.5.4 and v7.1 the client is told that ' +
+  'its query has been cancelled, and from v7.6 that error has the code 8175. The query still fails.';
 
 /** Whether the issue was reproduced, and why. */
 export function outcomeOf({ reproduced, interrupted, differences }: Reproduction): {

@@ -8,7 +8,7 @@ import { speedUp } from './wording.ts';
 export const SIMULATED_TIDB = 'simulated TiDB';
 
 /** Without expected findings, a simulation accepts no other panic than that of old versions. */
-export const SIMULATED_PANICS = 'panicked as expected before TiDB v7.6';
+export const SIMULATED_PANICS = 'panicked, as you allowed';
 
 interface TargetWording {
   name(summary: RunSummary): string;

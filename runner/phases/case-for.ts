@@ -19,7 +19,7 @@ export function caseFor(
   throw new UsageError(`the user-defined case ${options.case} was not loaded`);
 }
 
-/** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */
+/** Where every cancellation is the known panic, the probe is off unless it is requested. */
 export function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
   if (capabilitiesOf(options.case).probesQuota !== true) return options;
   const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';

@@ -79,7 +79,7 @@ export interface PhasesInput {
   readonly stopAtUs?: number | undefined;
   /** The first session panic ends the safety phase early. */
   readonly finishesOnPanic?: boolean;
-  /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
+  /** The quota panic of TiDB issue 32624 is counted, and is not a violation. */
   readonly expectsKnownPanic?: boolean;
   readonly expectedFindings?: readonly string[] | undefined;
 }

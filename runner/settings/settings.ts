@@ -246,7 +246,7 @@ export const SETTINGS = {
   knownPanic: one(
     'memory.known-panic',
     oneOf(['fail', 'expect']),
-    'the quota panic of TiDB before v7.6: fail the run or the soak, or expect and count it',
+    'the quota panic of TiDB before v6.5.4 and v7.1: fail the run or the soak, or expect and count it',
     { value: '<fail|expect>' },
   ),
   bugs: many('bugs', 'seeded defects to enable, as name or name@2h, see: wavetank list bugs', {

@@ -205,7 +205,7 @@ export class FindingRepeater {
     for (let lost = 0; lost < MAX_LOST && !isEnough(rate) && this.mayGoOn(); ) {
       const record = await this.executeOnce(baseline, isWhole);
       if (record === undefined) break;
-      const problems = judge(record);
+      const problems = judge(record, undefined, this.world.version.name);
       const exact = problems.find((problem) => hasSymptomOf(problem, original.parts));
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));

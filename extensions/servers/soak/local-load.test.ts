@@ -6,7 +6,8 @@ import { withLocalLoad } from './local-load.ts';
 
 test.each([
   ['v8.5.5', 'on'],
-  ['v7.5.0', undefined],
+  ['v7.5.0', 'on'],
+  ['v6.5.3', undefined],
 ])('on TiDB %s, the quota probe of every other local seed is %s', (version, quotaProbe) => {
   const swarm: Swarm = {
     pins: { target: 'local' },
