@@ -124,7 +124,12 @@ export const CASES = {
       'generated statements under memory pressure; each must degrade, and leave nothing behind',
     takes: ['transfersPerSecond', 'search', 'scripts'],
     defaults: memoryDefaults,
-    make: (request) => new MemoryCase({ ...memoryDefaults(request), ...request.caseOverrides }),
+    make: (request) =>
+      new MemoryCase({
+        ...memoryDefaults(request),
+        ...request.caseOverrides,
+        isSearchNamed: request.caseOverrides.search !== undefined,
+      }),
     capabilities: MEMORY_CAPABILITIES,
   },
 } as const satisfies Readonly<Record<string, CaseKind>>;

@@ -18,6 +18,7 @@
  * record into one history, and share their steering (`shared-search.ts`).
  *
  * Before all that, the jobs divide the run's SQL scripts among them (`scripts/script-run.ts`).
+ * Scripts that the user has named are repeated instead, unless the user has asked for both.
  * If the server shows which changed lines a statement runs, `aim.ts` prefers those statements.
  *
  * Most executions get their quota from the session variable. The other ways to set a quota are used
@@ -72,6 +73,8 @@ export interface MemoryOptions {
   /** Statements that are generated per second; undefined: one right after the other. */
   readonly transfersPerSecond: number | undefined;
   readonly search: SearchKind;
+  /** Whether the user has asked for the search, which then follows the scripts that they have named. */
+  readonly isSearchNamed?: boolean;
 }
 
 export class MemoryCase implements Case {
@@ -92,8 +95,10 @@ export class MemoryCase implements Case {
     const usual = ctx.searchProfile(search);
     const profile = servers.length > 1 ? withLongerRounds(usual) : usual;
     const shared = new SharedSearch(ctx, profile);
-    if (ctx.scripts)
-      shared.scripts.add(ctx.scripts.scripts, new Choices(ctx.rng('memory-scripts')));
+    if (ctx.scripts) {
+      shared.scripts.add(ctx.scripts, new Choices(ctx.rng('memory-scripts')));
+      shared.hasOnlyScripts = ctx.scripts.limitUs === undefined && !this.options.isSearchNamed;
+    }
     this.jobs = servers.map((server, at) => {
       const options = { process: at, processes: servers.length, node: at, spread: false };
       return new MemorySearch(new Client(ctx, options), server, profile, pauseUs, shared);

@@ -78,6 +78,7 @@ export class MemorySearch extends CaseClient {
    * @param hasOthers whether the run has further jobs, and so no faults
    */
   async setup(hasOthers = false): Promise<void> {
+    if (this.shared.hasOnlyScripts) return;
     const hasScripts = !this.shared.scripts.isEmpty;
     this.isProbeDue = this.roundNumber === 0;
     // The settings of later rounds depend on the variables that the server has.
@@ -93,11 +94,16 @@ export class MemorySearch extends CaseClient {
 
   /** After the heal, the server must complete a statement. A real one gets no more pressure. */
   attempt(): Promise<boolean> {
-    return this.searchStatement(() => !this.ctx.isVirtual);
+    if (!this.shared.hasOnlyScripts) return this.searchStatement(() => !this.ctx.isVirtual);
+    return this.removeScriptsAndQuery().then(
+      () => true,
+      (error: unknown) => ignoreFailure(error) ?? false,
+    );
   }
 
   /** The few statements of a short run may all track no memory, like point gets and SHOW. */
   async continueUntilBreach(): Promise<void> {
+    if (this.shared.hasOnlyScripts) return;
     for (let left = EXTRA_STATEMENTS; left > 0 && !this.hasBreached; left--)
       await this.searchStatement(() => false);
   }
@@ -110,7 +116,16 @@ export class MemorySearch extends CaseClient {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
     const fromUs = this.ctx.nowUs();
     if (this.isProbeDue) await this.probe().catch(ignoreFailure);
-    if (!this.shared.scripts.isEmpty) await this.runScripts(isOver, fromUs);
+    const { scripts, hasOnlyScripts } = this.shared;
+    if (!scripts.isEmpty) await this.runScripts(isOver, fromUs);
+    while (hasOnlyScripts && (await this.pause(Math.max(this.pauseUs, RETRY_US), deadline))) {
+      scripts.repeat();
+      await this.runScripts(isOver, fromUs);
+    }
+    if (hasOnlyScripts) return;
+    // A script may have dropped the database in which the simulation's sessions begin.
+    if (this.ctx.scripts && this.ctx.isVirtual)
+      await this.query('CREATE DATABASE IF NOT EXISTS test').catch(ignoreFailure);
     let pauseUs = this.profile.delayUs ?? 0;
     let roundFromUs = this.ctx.nowUs();
     while (await this.pause(pauseUs, deadline)) {
@@ -155,6 +170,12 @@ export class MemorySearch extends CaseClient {
         await ctx.sleepUs(RETRY_US);
       },
     });
+  }
+
+  private async removeScriptsAndQuery(): Promise<void> {
+    this.runner.tables.forget();
+    await this.runner.tables.prepare({ setup: [], isScript: true });
+    await this.query('SELECT 2 AS a UNION SELECT 1 ORDER BY a');
   }
 
   private async probe(): Promise<void> {

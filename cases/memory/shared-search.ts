@@ -19,6 +19,8 @@ export class SharedSearch {
   /** Absent on the simulation, whose many seeds meet every operator. */
   readonly turns: OperatorTurns | undefined;
   readonly scripts = new ScriptQueue();
+  /** Whether the user's scripts take the place of generated statements. */
+  hasOnlyScripts = false;
   private rounds = 0;
 
   constructor(ctx: Pick<CaseContext, 'rng' | 'isVirtual'>, { isBasic }: SearchProfile) {

@@ -5,7 +5,7 @@ import { quotaEnding } from '../errors/errors.ts';
 import type { Op } from '../history.ts';
 import { isPartlyDecided } from './contract-checker.ts';
 import { EXECUTION, type ExecutionRecord, isBreaching } from './execution.ts';
-import { SCRIPT_COUNTS, type ScriptCounts } from './script-counts.ts';
+import { SCRIPT_COUNTS, type ScriptProgress, ScriptTotals } from './script-counts.ts';
 
 /** The operation of a statement that failed without pressure, or whose preparation failed. */
 export const SKIPPED = 'skipped';
@@ -26,8 +26,7 @@ export class SearchLog {
   /** Skipped statements that neither a fault nor a memory limit explains. */
   private rejected = 0;
   private latestError = '';
-  /** Those under pressure; undefined without scripts. */
-  private scriptStatements: number | undefined = undefined;
+  private readonly scripts = new ScriptTotals();
   private exhaustion: string | undefined = undefined;
 
   /** @param isWholeCase whether the run does nothing else, so that even a short one must breach */
@@ -39,9 +38,7 @@ export class SearchLog {
 
   observe({ f, value, error = '' }: Op): void {
     if (f === EXHAUSTED) this.exhaustion = error;
-    if (f === SCRIPT_COUNTS)
-      this.scriptStatements =
-        (this.scriptStatements ?? 0) + ((value as ScriptCounts).statements ?? 0);
+    if (f === SCRIPT_COUNTS) this.scripts.add(value as ScriptProgress);
     if (f === EXECUTION) this.executed(value as ExecutionRecord);
     if (f !== SKIPPED) return;
     this.skipped++;
@@ -69,16 +66,28 @@ export class SearchLog {
     const executions = counted(this.underPressure, 'execution');
     const undecided = `${this.partlyDecided} of ${executions}`;
     collector.note = `${undecided} under pressure left a clause undecided`;
+    const untested = this.whyScriptsUntested();
     if (this.exhaustion !== undefined) {
       collector.inconclusive(`the search ended early, because ${this.exhaustion}: restart it`);
-    } else if (this.scriptStatements === 0) {
-      collector.inconclusive('no statement of the scripts ran under pressure');
+    } else if (untested !== undefined) {
+      collector.inconclusive(untested);
     } else if (breaches === 0 && (this.isWholeCase || statements >= ENOUGH_STATEMENTS)) {
       collector.inconclusive(`no statement was seen to exceed its quota${latestError}`);
-    } else if (rejected >= Math.max(ENOUGH_STATEMENTS, statements)) {
+    } else if (!this.scripts.counts.named && rejected >= Math.max(ENOUGH_STATEMENTS, statements)) {
       const share = `${rejected} of ${counted(statements + rejected, 'statement')}`;
       collector.inconclusive(`${share} of the search failed without pressure${latestError}`);
     }
     return breaches;
+  }
+
+  private whyScriptsUntested(): string | undefined {
+    const { counts, missing } = this.scripts;
+    const { given, named, whole = 0, endedByDefect = 0, statements = 0 } = counts;
+    if (named !== undefined && missing !== undefined)
+      return `a script could not create or fill its tables: ${missing}`;
+    if (named !== undefined && whole + endedByDefect < named)
+      return `${named - whole} of ${counted(named, 'script')} did not run to the end: raise --run-time`;
+    if (given === undefined || statements > 0) return undefined;
+    return 'no statement of the scripts ran under pressure';
   }
 }

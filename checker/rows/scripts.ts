@@ -1,19 +1,26 @@
 import { count, counted } from '../../base/counted.ts';
-import { SCRIPT_COUNTS, type ScriptCounts } from '../contract/script-counts.ts';
+import {
+  SCRIPT_COUNTS,
+  type ScriptCounts,
+  type ScriptProgress,
+  ScriptTotals,
+} from '../contract/script-counts.ts';
 import type { RunCheck } from './run-check.ts';
+
+/** So many reasons are shown for the user's own scripts. The details have all. */
+const SHOWN_REASONS = 3;
 
 export const SCRIPTS: RunCheck<ScriptCounts> = {
   name: 'scripts',
   start() {
-    let sums: Record<string, number> | undefined;
+    let totals: ScriptTotals | undefined;
     return {
       observe({ f, value }) {
         if (f !== SCRIPT_COUNTS) return;
-        sums ??= {};
-        for (const [name, added] of Object.entries(value as ScriptCounts))
-          sums[name] = (sums[name] ?? 0) + added;
+        totals ??= new ScriptTotals();
+        totals.add(value as ScriptProgress);
       },
-      count: () => sums && { ...sums },
+      count: () => totals?.counts,
     };
   },
   describe(counts) {
@@ -23,13 +30,41 @@ export const SCRIPTS: RunCheck<ScriptCounts> = {
     const others = [
       uncompared > 0 && `${count(uncompared)} not deterministic and not compared`,
       failing > 0 && `${count(failing)} failed without pressure`,
-      unsupported > 0 && `${count(unsupported)} not supported and left out`,
+      unsupported > 0 && `${count(unsupported)} left out`,
     ].filter((part) => part !== false);
     const ran = `${count(whole)} of ${count(given)} ran to their end${partly}`;
     const work = `${counted(statements, 'statement')} under pressure, in ${counted(executions, 'execution')}`;
-    return {
-      row: { lines: [`${ran}; ${work}`, ...(others.length > 0 ? [others.join('; ')] : [])] },
-    };
+    const reasons = reasonsOf(counts);
+    const shown = counts.named ? reasons.slice(0, SHOWN_REASONS) : [];
+    const hasMore = shown.length < reasons.length || shown.some(({ lines }) => lines.length > 1);
+    const lines = [
+      `${ran}; ${work}`,
+      ...(others.length > 0 ? [others.join('; ')] : []),
+      ...shown.map(({ file, reason, lines: [first, ...more] }) => {
+        const further = more.length > 0 ? ` and ${counted(more.length, 'later line')}` : '';
+        return `${file}:${first}${further}: ${reason}`;
+      }),
+    ];
+    const details = reasons.map(
+      ({ file, reason, lines }) => `${file}:${lines.join(', ')}: ${reason}`,
+    );
+    return { row: { lines, ...(hasMore && { details }) } };
   },
   figures: () => [],
 };
+
+/** Failures come first, because a statement that was left out is seldom a surprise. */
+function reasonsOf({
+  notRun = {},
+}: ScriptCounts): { file: string; reason: string; lines: string[] }[] {
+  const isLeftOut = (reason: string): number => Number(reason.startsWith('left out'));
+  return Object.entries(notRun)
+    .flatMap(([file, reasons]) =>
+      Object.entries(reasons).map(([reason, lines]) => ({
+        file,
+        reason,
+        lines: Object.keys(lines),
+      })),
+    )
+    .sort((a, b) => isLeftOut(a.reason) - isLeftOut(b.reason));
+}

@@ -1,3 +1,4 @@
+import { nondeterminismOf } from '../../base/sql-text/nondeterminism.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Session } from '../../cluster/shared/session.ts';
@@ -17,7 +18,6 @@ import { openEvidence } from '../servers/observe/evidence/open-evidence.ts';
 import { ServerMonitor } from '../servers/observe/evidence/server-monitor.ts';
 import { nameOf } from '../servers/start/addressed-servers.ts';
 import type { Servers } from '../servers/start/servers.ts';
-import { nondeterminismOf } from './guard/nondeterminism.ts';
 import { guardedViews } from './guard/views.ts';
 import type { QueryFile } from './query-file.ts';
 
@@ -107,15 +107,15 @@ async function applyGuards(session: Session, file: QueryFile, database: string |
   const { tokens } = file.query;
   const serverMode = String((await session.execute('SELECT @@sql_mode')).rows[0]?.[0]);
   file.assertReadableIn(serverMode);
-  const sqlMode = file.sqlModeOn(serverMode);
+  const settings = { allowsLooseGroups: !/ONLY_FULL_GROUP_BY/i.test(file.sqlModeOn(serverMode)) };
   if (file.setup.length === 0) {
     const sent = [...file.assignments.flatMap((statement) => statement.tokens), ...tokens];
-    return nondeterminismOf(tokens, await guardedViews(session, sent, database), sqlMode);
+    return nondeterminismOf(tokens, await guardedViews(session, sent, database), settings);
   }
   const { rows } = await session.execute('SELECT schema_name FROM information_schema.schemata');
   const others = rows.map(([name]) => String(name)).filter((name) => name !== database);
   file.assertAvoids(others);
-  return nondeterminismOf(tokens, [], sqlMode);
+  return nondeterminismOf(tokens, [], settings);
 }
 
 async function readSettings(session: Session) {

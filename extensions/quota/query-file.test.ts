@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { nondeterminismOf } from '../../base/sql-text/nondeterminism.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { nondeterminismOf } from './guard/nondeterminism.ts';
 import { QueryFile } from './query-file.ts';
 
 const read = (text: string): QueryFile => new QueryFile('q.sql', text);
@@ -157,7 +157,9 @@ describe('setup statements', () => {
 
 describe('a query with more than one correct result', () => {
   const of = (sql: string, mode = 'ONLY_FULL_GROUP_BY') =>
-    nondeterminismOf(read(sql).query.tokens, [], mode);
+    nondeterminismOf(read(sql).query.tokens, [], {
+      allowsLooseGroups: !mode.includes('ONLY_FULL_GROUP_BY'),
+    });
 
   test.each([
     ['SELECT a, SUM(b), RANK() OVER (ORDER BY a) FROM t GROUP BY a', [], false],

@@ -1,13 +1,14 @@
+import { assignmentsOf } from '../../base/sql-text/assignments.ts';
+import { hasKeywords, withoutHints } from '../../base/sql-text/tokens.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { assignmentsOf } from './guard/assignments.ts';
 import { assertReadOnly, isQuery } from './guard/read-only.ts';
 import {
   assertNamesNone,
   assertSessionSet,
   assertSetupStatement,
 } from './guard/setup-statement.ts';
-import { statementsOf, type TokenizedStatement } from './guard/statements.ts';
-import { hasKeywords, RefusedSql, withoutHints } from './guard/tokens.ts';
+import { acceptedStatementsOf, type TokenizedStatement } from './guard/statements.ts';
+import { RefusedSql } from './guard/tokens.ts';
 import { readScript } from './script/index.ts';
 
 export interface LocatedStatement extends TokenizedStatement {
@@ -102,7 +103,10 @@ export class QueryFile {
 
   private split(): LocatedStatement[] {
     try {
-      return statementsOf(this.text).map((one) => ({ ...one, place: `${this.name}:${one.line}` }));
+      return acceptedStatementsOf(this.text).map((one) => ({
+        ...one,
+        place: `${this.name}:${one.line}`,
+      }));
     } catch (error) {
       throw new UsageError(this.located(error));
     }

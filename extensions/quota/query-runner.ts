@@ -1,4 +1,5 @@
 import { ER } from '../../base/error-codes.ts';
+import { isOrdered } from '../../base/sql-text/nondeterminism.ts';
 import { span } from '../../base/virtual-time.ts';
 import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
 import { executeUnderPressure } from '../../cases/shared/pressure/executor.ts';
@@ -19,7 +20,6 @@ import type { RowSink } from '../../runner/mysql-client/mysql-session.ts';
 import { rowsOrNone, variableOf } from '../servers/connect/server-queries.ts';
 import { Connection, timeLimitsOf, withAdvice } from './connection.ts';
 import { DigestSink } from './digest-sink.ts';
-import { isOrdered } from './guard/nondeterminism.ts';
 import type { SweepTarget } from './inspect-server.ts';
 import type { QueryFile } from './query-file.ts';
 import { runAll } from './setup.ts';

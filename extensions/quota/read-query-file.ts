@@ -1,7 +1,8 @@
+import { lexemesOf } from '../../base/sql-text/lexer.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { decoderFor } from '../../runner/settings/decode-text.ts';
 import { decodeAtMost, readBytes } from '../../runner/settings/read-text.ts';
-import { lexemesOf, RefusedSql } from './guard/tokens.ts';
+import { RefusedSql } from './guard/tokens.ts';
 import { QueryFile } from './query-file.ts';
 
 /** The guards hold a token for each value of an INSERT. */

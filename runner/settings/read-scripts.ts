@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
-import { join, parse, relative, sep } from 'node:path';
+import { join, parse, relative, resolve, sep } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
-import type { SqlScript } from '../../cases/memory/scripts/parse-script.ts';
+import { parseScripts, type SqlScript } from '../../cases/memory/scripts/parse-script.ts';
 import { NONE } from './options.ts';
 import { readExactly } from './read-text.ts';
 
@@ -10,11 +10,17 @@ const MAX_NAME_CHARACTERS = 64;
 
 /** The scripts that `--scripts` names. Throws a `UsageError`. */
 export function readScripts(paths: readonly string[]): SqlScript[] {
-  const files = new Set(paths.flatMap((path) => (path === NONE ? [] : scriptFilesAt(path))));
+  const files = new Map(
+    paths.flatMap((path) =>
+      (path === NONE ? [] : scriptFilesAt(path)).map(
+        (file) => [resolve(file), { file, path }] as const,
+      ),
+    ),
+  );
   if (files.size > LIMITS.files)
     throw new UsageError(`--scripts: more than ${LIMITS.files} files: name a smaller folder`);
   let characters = 0;
-  return [...files].map((file) => {
+  const sources = [...files.values()].map(({ file, path }) => {
     const text = readExactly('--scripts', file, LIMITS.fileBytes).replaceAll(/\r\n?/g, '\n');
     characters += text.length;
     if (characters > LIMITS.allBytes)
@@ -25,9 +31,10 @@ export function readScripts(paths: readonly string[]): SqlScript[] {
       name: relative('', file).replaceAll(sep, '/'),
       database: databaseOf(file),
       text,
-      rank: 0,
+      foundIn: file === path ? undefined : path,
     };
   });
+  return parseScripts(sources);
 }
 
 function scriptFilesAt(path: string): string[] {

@@ -1,15 +1,14 @@
+import { replaceLexemes } from '../../../base/sql-text/lexer.ts';
+import { createdTable } from '../../../base/sql-text/tables.ts';
+import { quotedName } from '../../../base/sql-text/tokens.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from './ample-quota.ts';
 
-const CREATED_TABLE = /^\s*CREATE\s+TABLE\s+(?:IF\s+NOT\s+EXISTS\s+)?`?([\p{L}\d_$]+)/iu;
-const STRING_OR_WORD = /'(?:\\.|[^'\\])*'|[\p{L}\d_$]+/gu;
+const SYSTEM_DATABASE = /^(?:mysql|sys|(?:information|performance|metrics|workload)_schema)$/i;
 
-const SYSTEM_DATABASE = /^(?:mysql|sys|test|(?:information|performance|metrics|workload)_schema)$/i;
-
-export function createdTable(sql: string): string | undefined {
-  return CREATED_TABLE.exec(sql)?.[1];
-}
+/** Every server has this database, and bug reports use it. The simulation's sessions begin in it. */
+const TEST_DATABASE = 'test';
 
 /** Keeps a server in the state that a scenario starts from: its settings and its tables. */
 export class ScenarioTables {
@@ -47,9 +46,16 @@ export class ScenarioTables {
     this.names = new Set();
     this.suffix = '';
     const [[own] = []] = (await session.execute('SELECT DATABASE()')).rows;
-    for (const [name] of (await session.execute('SHOW DATABASES')).rows)
-      if (name !== own && !SYSTEM_DATABASE.test(String(name)))
-        await session.execute(`DROP DATABASE \`${String(name).replaceAll('`', '``')}\``);
+    const names = (await session.execute('SHOW DATABASES')).rows.map(([name]) => String(name));
+    const isTestEmpty =
+      names.includes(TEST_DATABASE) &&
+      (await session.execute(`SHOW TABLES FROM ${TEST_DATABASE}`)).rows.length === 0;
+    for (const name of names) {
+      const isKept =
+        name === TEST_DATABASE ? isTestEmpty : name === own || SYSTEM_DATABASE.test(name);
+      if (!isKept) await session.execute(`DROP DATABASE ${quotedName(name)}`);
+    }
+    if (!isTestEmpty) await session.execute(`CREATE DATABASE ${TEST_DATABASE}`);
     // Unlike `execute`, this leaves a definition exactly as it is.
     for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...setup]) await session.digest(sql, 'text', 0);
   }
@@ -64,9 +70,13 @@ export class ScenarioTables {
 
   /** The text with the names that the tables have now. */
   named(sql: string): string {
-    return sql.replaceAll(STRING_OR_WORD, (word) =>
-      this.names.has(word) ? word + this.suffix : word,
-    );
+    if (this.names.size === 0) return sql;
+    const renamed = (word: string): string => (this.names.has(word) ? word + this.suffix : word);
+    // Hints and quoted names refer to tables too.
+    return replaceLexemes(sql, (lexeme, kind) => {
+      if (kind === 'word') return renamed(lexeme);
+      return kind === 'string' ? lexeme : lexeme.replaceAll(/[\p{L}\d_$]+/gu, renamed);
+    });
   }
 
   /** The reverse of `named`. */

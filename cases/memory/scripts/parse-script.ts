@@ -1,82 +1,111 @@
-/** Splits plain SQL, and the scripts of mysqltest and of TiDB's mysql-tester, into statements. */
+/**
+ * Turns the files of `--scripts` into the scripts that a run executes and saves. Nothing else sees
+ * the text of a file, so no output can have its comments, its secrets, or a statement that is left out.
+ */
+import { headOf } from '../../../base/sql-text/kind.ts';
+import { SecretMasks } from '../../../base/sql-text/secrets.ts';
+import { delimiterSetBy, statementsOf } from '../../../base/sql-text/statements.ts';
+import { SHELL_COMMAND, sqlOfTranscript } from '../../../base/sql-text/transcript.ts';
+import { fillsTables, isIgnored, REASONS, whyLeftOut } from './left-out.ts';
+import { piecesOfTest } from './mysqltest.ts';
+import { groupFiles } from './script-groups.ts';
+import type { ScriptPiece, SourceFile } from './source-file.ts';
 
-/** A file of `--scripts`. */
+/** The files that run one after the other, on the same tables. */
 export interface SqlScript {
-  /** Its path. */
-  readonly name: string;
   /** The database in which it begins. TiDB's scripts refer to theirs by its name. */
   readonly database: string;
-  readonly text: string;
+  readonly files: readonly ScriptFile[];
   /** Scripts with a lower rank run first. */
   readonly rank: number;
 }
 
-export interface ParsedScript {
-  readonly statements: readonly string[];
-  /** The directives that are not supported, and the statements of other connections. */
-  readonly unsupported: number;
+export interface ScriptFile {
+  /** Its path. */
+  readonly name: string;
+  readonly steps: readonly ScriptStep[];
 }
 
-/** These describe the recorded output, which the execution with ample memory replaces. */
-const OF_OUTPUT = /^(?:error|echo|sorted_result|(?:en|dis)able_\w+|replace_\w+|\w+_results)$/;
-const COMMANDS =
-  /^(?:connect|connection|disconnect|delimiter|source|let|eval|exec|send|reap|sleep|real_sleep|inc|dec|while|if|die|exit|skip|\w+_file)$/;
+export type ScriptStep = SentStep | LeftOutStep;
 
-const LINE = /[^\n]*/y;
-const BLANK = /\s*/y;
-const DIRECTIVE = /^(--\s*)?([a-z_]+)(?![\w$])\s*(.*)/is;
-const OPAQUE = String.raw`'[^'\\]*(?:\\.[^'\\]*)*'|"[^"\\]*(?:\\.[^"\\]*)*"|\x60[^\x60]*\x60|/\*.*?\*/|(?:#|--\s)[^\n]*`;
-const OPAQUE_OR_NO_BREAK = new RegExp(`${OPAQUE}|\u00a0`, 'gs');
+export interface SentStep {
+  readonly line: number;
+  readonly sql: string;
+  /** Whether the file says that it fails. */
+  readonly mayFail?: true;
+}
 
-export function parseScript({ name, text }: Pick<SqlScript, 'name' | 'text'>): ParsedScript {
-  const isMysqltest = name.endsWith('.test');
-  const statements: string[] = [];
-  let unsupported = 0;
-  let delimiter = ';';
-  let isOnDefault = true;
-  for (let at = matchAt(BLANK, text, 0).length; at < text.length; ) {
-    const line = matchAt(LINE, text, at);
-    const isLine = /^(?:--|#|delimiter\s)/i.test(line);
-    const piece = isLine ? line : text.slice(at, endOfStatement(text, at, delimiter));
-    at += piece.length + (isLine ? 0 : delimiter.length);
-    at += matchAt(BLANK, text, at).length;
-    const [, dashes, word = '', argument = ''] = DIRECTIVE.exec(piece) ?? [];
-    const command = isMysqltest || (!dashes && isLine) ? word.toLowerCase() : '';
-    if (command === 'delimiter') delimiter = delimiterIn(argument, delimiter, isMysqltest);
-    else if (COMMANDS.test(command)) {
-      unsupported++;
-      if (command.includes('connect'))
-        isOnDefault = command === 'disconnect' || /^default\b/.test(argument);
-    } else if (isLine || OF_OUTPUT.test(command) || piece.trim() === '') continue;
-    else if (isOnDefault) statements.push(withPlainSpaces(piece.trim()));
-    else unsupported++;
+interface LeftOutStep {
+  readonly line: number;
+  readonly reason: string;
+  /** Whether it would have created or filled a table. */
+  readonly fillsTables?: true;
+}
+
+/** The part of a migration that undoes it, in the files of goose, dbmate, sql-migrate and Play. */
+const DOWN_SECTION = /^(?:--|#)[ -]*(?:\+goose down|\+migrate down|migrate:down|!downs)\b/im;
+const DOWN_FILE = /(?:^|[/._-])(?:down|rollback)\.sql$|(?:^|\/)U\d[\d._]*__[^/]*$/i;
+
+export function parseScripts(sources: readonly SourceFile[]): SqlScript[] {
+  const files = sources.map((source) => ({ ...source, pieces: piecesOf(source, sources.length) }));
+  return groupFiles(files).map((group) => {
+    const masks = new SecretMasks();
+    for (const { sql, reason } of group.flatMap(({ pieces }) => pieces).reverse())
+      masks.trace(sql, reason === REASONS.accounts || reason === REASONS.unknown);
+    return {
+      database: group[0]?.database ?? '',
+      files: group.map(({ name, pieces }) => ({
+        name,
+        steps: pieces.map((piece) => stepOf(piece, masks)),
+      })),
+      rank: 0,
+    };
+  });
+}
+
+export function isMysqltest(name: string): boolean {
+  return /\.test$/i.test(name);
+}
+
+function stepOf(piece: ScriptPiece, masks: SecretMasks): ScriptStep {
+  const { line, sql, reason, mayFail } = piece;
+  if (reason === undefined) return { line, sql: masks.mask(sql), ...(mayFail && { mayFail }) };
+  return { line, reason, ...(!mayFail && fillsTables(sql) && { fillsTables: true }) };
+}
+
+function piecesOf({ name, text }: SourceFile, files: number): ScriptPiece[] {
+  if (files > 1 && DOWN_FILE.test(name)) return [{ line: 1, sql: '', reason: REASONS.undoes }];
+  /** Why the latest PREPARE of each name was left out. */
+  const prepared = new Map<string, string | undefined>();
+  return (isMysqltest(name) ? piecesOfTest(text) : piecesOfSql(text))
+    .filter(({ sql, reason }) => reason !== undefined || !isIgnored(sql))
+    .map((piece) => {
+      const [verb, statement = ''] = headOf(piece.sql, 2).map((token) => token.text);
+      const known = piece.reason ?? (verb === 'execute' ? prepared.get(statement) : undefined);
+      const reason = whyLeftOut(piece.sql, known);
+      if (verb === 'prepare' && piece.reason === undefined) prepared.set(statement, reason);
+      return { ...piece, reason };
+    });
+}
+
+function piecesOfSql(text: string): ScriptPiece[] {
+  const lines = text.split('\n');
+  const down = DOWN_SECTION.test(text) ? lines.findIndex((line) => DOWN_SECTION.test(line)) : -1;
+  const pieces: ScriptPiece[] =
+    down < 0 ? [] : [{ line: down + 1, sql: '', reason: REASONS.undoes }];
+  const errors = new Set<number>();
+  const plain = sqlOfTranscript(down < 0 ? text : lines.slice(0, down).join('\n'), {
+    add(line, what) {
+      if (what === SHELL_COMMAND) pieces.push({ line, sql: '', reason: REASONS.shell });
+      else if (lines[line - 1]?.trimStart().startsWith('ERROR ')) errors.add(line);
+    },
+  });
+  for (const { sql, line, start, end, isCommand } of statementsOf(plain)) {
+    // In a transcript, the client's error message follows the last line of its statement.
+    const isFailed =
+      errors.size > 0 && errors.has(line + plain.slice(start, end).trimEnd().split('\n').length);
+    if (!isCommand) pieces.push({ line, sql, ...(isFailed && { mayFail: true }) });
+    else if (delimiterSetBy(sql) === undefined) pieces.push({ line, sql, reason: REASONS.command });
   }
-  return { statements, unsupported };
-}
-
-/** SQL from a web page has no-break spaces, which TiDB does not parse. In quotes they are data. */
-function withPlainSpaces(sql: string): string {
-  return sql.replaceAll(OPAQUE_OR_NO_BREAK, (part) =>
-    /^['"`]/.test(part) ? part : part.replaceAll('\u00a0', ' '),
-  );
-}
-
-/** mysqltest ends the command with the old delimiter, which MySQL's client does not. */
-function delimiterIn(argument: string, old: string, isMysqltest: boolean): string {
-  const word = argument.trim();
-  const hasOld = isMysqltest && word !== old && word.endsWith(old);
-  return (hasOld ? word.slice(0, -old.length).trim() : word) || old;
-}
-
-function matchAt(pattern: RegExp, text: string, at: number): string {
-  pattern.lastIndex = at;
-  return pattern.exec(text)?.[0] ?? '';
-}
-
-function endOfStatement(text: string, from: number, delimiter: string): number {
-  const pattern = new RegExp(`(${delimiter.replaceAll(/\W/g, '\\$&')})|${OPAQUE}`, 'gs');
-  pattern.lastIndex = from;
-  for (let match = pattern.exec(text); match !== null; match = pattern.exec(text))
-    if (match[1] !== undefined) return match.index;
-  return text.length;
+  return pieces.sort((a, b) => a.line - b.line);
 }

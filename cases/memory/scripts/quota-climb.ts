@@ -1,5 +1,7 @@
 /** One statement of a script under rising quotas, until it is no longer cancelled. */
+
 import { ER } from '../../../base/error-codes.ts';
+import { quotedName } from '../../../base/sql-text/tokens.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { type ExecutionRecord, hasKillError } from '../../../checker/contract/execution.ts';
 import { codeOf } from '../../../checker/errors/errors.ts';
@@ -194,7 +196,7 @@ export class QuotaClimb {
   }
 
   private contentsSql(table: number): string {
-    return `SELECT * FROM \`${this.statement.tables[table]}\``;
+    return `SELECT * FROM ${quotedName(this.statement.tables[table] ?? '')}`;
   }
 
   /** A table of another database cannot be read by its name, and contradicts nothing. */

@@ -6,7 +6,7 @@ function after(script: string): ScriptHistory {
   let isOpen = false;
   for (const sql of script.split('; ')) {
     if (/^(?:BEGIN|COMMIT|ROLLBACK)$/.test(sql)) isOpen = sql === 'BEGIN';
-    history.add(sql, history.kindOf(sql), isOpen);
+    history.add(sql, isOpen);
   }
   return history;
 }
@@ -46,10 +46,23 @@ test('a committed transaction is setup, an open one is its past, and a rolled ba
   });
 });
 
-test('EXECUTE is of the kind that was prepared, so that no rehearsal runs DDL', () => {
+test('it gets the variable from which a dump restores a setting', () => {
+  const history = after('SET @old = @@time_zone; SET time_zone = @old; CREATE TABLE t (a INT)');
+  expect(history.stepsBefore('SELECT * FROM t').settings).toEqual([
+    'SET @old = @@time_zone',
+    'SET time_zone = @old',
+  ]);
+});
+
+test('a value that equals the name of a table does not connect the two', () => {
+  const history = after("CREATE TABLE t (a TEXT); CREATE TABLE u (a INT); INSERT t SET a = 'u'");
+  expect(history.stepsBefore('SELECT * FROM u').setup).toEqual(['CREATE TABLE u (a INT)']);
+});
+
+test('EXECUTE runs the statement that was prepared, so that no rehearsal runs DDL', () => {
   const history = after(
-    `PREPARE a FROM 'SELECT 1'; PREPARE b FROM "CREATE VIEW v AS SELECT 1"; PREPARE c FROM @text; PREPARE d FROM 'DELETE FROM t'`,
+    `PREPARE a FROM 'SELECT ''x'''; PREPARE b FROM "CREATE VIEW v AS SELECT 1"`,
   );
-  const kinds = ['a', 'b', 'c', 'd'].map((name) => history.kindOf(`EXECUTE ${name}`));
-  expect(kinds).toEqual(['read', 'schema', 'schema', 'write']);
+  const executed = ['a', 'b', 'c'].map((name) => history.executedBy(`EXECUTE ${name}`));
+  expect(executed).toEqual(["SELECT 'x'", 'CREATE VIEW v AS SELECT 1', undefined]);
 });

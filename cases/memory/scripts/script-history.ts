@@ -2,14 +2,36 @@
  * What a script has done so far. From that, a finding gets only the statements that have touched
  * its tables, directly or through other tables.
  */
+import { assignmentsOf } from '../../../base/sql-text/assignments.ts';
+import { beginsWith, headOf, kindOf, preparedIn } from '../../../base/sql-text/kind.ts';
+import {
+  type Definition,
+  definitionOf,
+  namesOf,
+  renamedTables,
+} from '../../../base/sql-text/tables.ts';
+import {
+  codeOf,
+  contentOf,
+  isSymbol,
+  keywordAt,
+  mentions,
+  quotedName,
+  type Token,
+} from '../../../base/sql-text/tokens.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { kindOf, type StatementKind } from './statement-kind.ts';
 
 /** A table, view, sequence, prepared statement or user variable, from its creation to its end. */
 interface ScriptObject {
   readonly name: string;
   readonly isTable: boolean;
   readonly steps: Step[];
+  /** The statements that have created and altered it. */
+  readonly definitions: (readonly Token[])[];
+  /** The objects that a view or a prepared statement reads, or that a table was made from. */
+  readonly sources: ScriptObject[];
+  /** The text of a prepared statement. */
+  prepared?: string | undefined;
 }
 
 interface Step {
@@ -20,23 +42,19 @@ interface Step {
   readonly objects: readonly ScriptObject[];
 }
 
-const NAME = String.raw`(?:\x60[^\x60]+\x60|[\p{L}\d_$]+)`;
-const WORD = /@?[\p{L}\d_$]+/gu;
-const CREATED = new RegExp(
-  String.raw`^(?:create\b[^(]*?\b(?<kind>table|view|sequence)\s+(?<orKept>if\s+not\s+exists\s+)?|prepare\s+)(?:${NAME}\.)?(?<name>${NAME})`,
-  'iu',
-);
-const RENAMED = new RegExp(String.raw`\b(?:to|rename(?:\s+as)?)\s+(?:${NAME}\.)?(${NAME})`, 'giu');
-const EXECUTED = new RegExp(String.raw`^execute\s+(${NAME})`, 'iu');
-const PREPARED = /^prepare\s+\S+\s+from\s*["'](.*)/is;
-const DROPPED = /^drop\s+(table|view|sequence)/i;
+const DEFINED_OBJECTS = ['table', 'view', 'sequence'];
 
 export class ScriptHistory {
   private readonly live = new Map<string, ScriptObject>();
   private readonly common: Step[] = [];
-  /** The statements of the open transaction, from BEGIN on. */
+  /** The latest SET of each system variable, and the latest definition of each database. */
+  private readonly settings = new Map<string, readonly Token[]>();
+  /** The statements of the open transaction, from BEGIN on, and the objects that they name. */
   private open: string[] = [];
+  private readonly openObjects = new Set<ScriptObject>();
   private steps = 0;
+  /** The first step of the present file, which has a session of its own. */
+  private sessionFrom = 0;
 
   get isInTransaction(): boolean {
     return this.open.length > 0;
@@ -45,55 +63,63 @@ export class ScriptHistory {
   /** The statements that give a new session the state of the script's own. */
   get sessionState(): string[] {
     const steps = [...this.live.values()].flatMap((object) => object.steps);
-    return latestOf(inOrder([...this.common, ...steps]).filter(({ isOfSession }) => isOfSession));
+    return this.sessionStateIn(inOrder([...this.common, ...steps]));
+  }
+
+  /** Forgets the state of the session, as the end of a file does. */
+  endSession(): void {
+    this.endTransaction(false);
+    this.sessionFrom = this.steps;
+    for (const key of this.settings.keys()) if (key.startsWith('@@')) this.settings.delete(key);
   }
 
   /** @param isInTransaction after the statement, which has succeeded */
-  add(sql: string, kind: StatementKind, isInTransaction: boolean): void {
-    const begins = /^(?:begin|start)\b/i.test(sql);
-    if (begins || !isInTransaction) this.endTransaction(!/^rollback\b/i.test(sql));
+  add(sql: string, isInTransaction: boolean): void {
+    const kind = kindOf(this.executedBy(sql) ?? sql);
+    const begins = kind === 'begin';
+    if (begins || !isInTransaction) this.endTransaction(kind !== 'rollback');
     if (isInTransaction && !this.isInTransaction) this.open.push(begins ? sql : 'BEGIN');
-    if (begins || (kind === 'read' && !sql.includes(':='))) return;
-    if (isInTransaction && kind !== 'session') this.open.push(sql);
-    else if (kind !== 'transaction') this.addStep(sql, kind === 'session' || kind === 'read');
+    const isRead = kind === 'read' || kind === 'description';
+    if (begins || (isRead && !sql.includes('@'))) return;
+    const tokens = codeOf(sql);
+    if (isRead && assignedVariables(tokens).length === 0) return;
+    if (isInTransaction && kind !== 'session') {
+      this.open.push(sql);
+      for (const object of this.objectsIn(tokens)) this.openObjects.add(object);
+    } else if (!['commit', 'rollback', 'savepoint'].includes(kind))
+      this.addStep(sql, tokens, kind === 'session' || isRead);
   }
 
   endTransaction(isCommitted: boolean): void {
     const statements = this.open.splice(0);
-    const objects = this.objectsIn(statements.join(' '));
+    const objects = [...this.openObjects];
+    this.openObjects.clear();
     if (!isCommitted || objects.length === 0) return;
     for (const sql of [...statements, 'COMMIT']) this.push(sql, false, objects);
   }
 
-  /** For EXECUTE, that of the statement that was prepared. */
-  kindOf(sql: string): StatementKind {
-    const [, name] = EXECUTED.exec(sql) ?? [];
-    if (name === undefined) return kindOf(sql);
-    const [prepare] = this.live.get(name.replaceAll('`', '').toLowerCase())?.steps ?? [];
-    const [, text] = PREPARED.exec(prepare?.sql ?? '') ?? [];
-    // A text from a variable may be DDL, which would commit the transaction of a rehearsal.
-    return text === undefined ? 'schema' : kindOf(text.trim());
+  /** The statement that an EXECUTE runs; undefined for any other, or if that is not known. */
+  executedBy(sql: string): string | undefined {
+    const head = headOf(sql, 2);
+    if (keywordAt(head, 0) !== 'execute' || head[1] === undefined) return undefined;
+    return this.live.get(contentOf(head[1]).toLowerCase())?.prepared;
   }
 
-  /** The tables that a statement names, also through a prepared statement. */
+  /** The tables that a statement names, also through views and prepared statements. */
   tablesOf(sql: string): string[] {
-    const prepared = this.objectsIn(sql).flatMap(({ isTable, steps }) => (isTable ? [] : steps));
-    const objects = this.objectsIn([sql, ...prepared.map((step) => step.sql)].join(' '));
+    const objects = withSources(this.objectsIn(codeOf(sql)), ({ isTable }) => !isTable);
     return objects.filter(({ isTable }) => isTable).map(({ name }) => name);
   }
 
-  /** The definitions of the objects that a statement names, and the settings, one on each line. */
-  definitionsOf(sql: string): string {
-    const named = this.objectsIn([sql, ...this.tablesOf(sql)].join(' '));
-    return [...this.common, ...named.flatMap(({ steps }) => steps)]
-      .filter((step) => !/^(?:insert|replace|update|delete)\b/i.test(step.sql))
-      .map((step) => step.sql.replaceAll('\n', ' '))
-      .join('\n');
+  /** The settings, and the definitions of the objects that a statement names. */
+  definitionsOf(sql: string): (readonly Token[])[] {
+    const objects = withSources(this.objectsIn(codeOf(sql)), () => true);
+    return [...this.settings.values(), ...objects.flatMap(({ definitions }) => definitions)];
   }
 
   /** The steps that bring an empty server to the state that a statement depends on. */
   stepsBefore(sql: string): Pick<Scenario, 'setup' | 'settings' | 'past'> {
-    const objects = new Set(this.objectsIn([sql, ...this.open].join(' ')));
+    const objects = new Set([...this.objectsIn(codeOf(sql)), ...this.openObjects]);
     const steps = new Set(this.common);
     for (const object of objects) {
       for (const step of object.steps) {
@@ -103,37 +129,85 @@ export class ScriptHistory {
     }
     const all = inOrder([...steps]);
     const setup = all.slice(0, all.findLastIndex(({ isOfSession }) => !isOfSession) + 1);
-    const settings = latestOf(all.filter(({ isOfSession }) => isOfSession));
-    return { setup: latestOf(setup), settings, past: [...this.open] };
+    return { setup: latestOf(setup), settings: this.sessionStateIn(all), past: [...this.open] };
   }
 
-  private addStep(sql: string, isOfSession: boolean): void {
-    const [, dropped] = DROPPED.exec(sql) ?? [];
-    if (dropped !== undefined) {
-      // One step for each, so that DROP connects no tables.
-      for (const object of this.objectsIn(sql.replace(DROPPED, '').replace(/\bif\s+exists/i, ''))) {
-        this.push(`DROP ${dropped} IF EXISTS \`${object.name}\``, false, [object]);
-        this.live.delete(object.name.toLowerCase());
-      }
+  private sessionStateIn(steps: readonly Step[]): string[] {
+    return latestOf(steps.filter(({ isOfSession, at }) => isOfSession && at >= this.sessionFrom));
+  }
+
+  private addStep(sql: string, tokens: readonly Token[], isOfSession: boolean): void {
+    const prepared = preparedIn(tokens);
+    const executed = this.executedBy(sql);
+    const inner = codeOf(prepared ?? executed ?? '');
+    const defining = executed === undefined ? tokens : inner;
+    const definition = definitionOf(defining);
+    if (definition?.verb === 'drop' && DEFINED_OBJECTS.includes(definition.object)) {
+      this.drop(definition);
       return;
     }
-    const { kind = '', orKept, name } = CREATED.exec(sql)?.groups ?? {};
-    const isNew = orKept === undefined && !/^create\s+or\b/i.test(sql);
-    if (name !== undefined) this.create(name, /table/i.test(kind), isNew);
-    for (const [, to = ''] of /\brename\b/i.test(sql) ? sql.matchAll(RENAMED) : [])
-      this.create(to, true, false);
-    for (const [, variable = ''] of isOfSession ? sql.matchAll(/(?<!@)(@\w+)\s*:?=/g) : [])
-      this.create(variable, false, sql.split(variable).length === 2);
+    if (definition !== undefined) this.define(definition, defining);
+    if (keywordAt(tokens, 0) === 'prepare' && tokens[1] !== undefined) {
+      const sources = this.objectsIn(inner);
+      const statement = this.create(contentOf(tokens[1]), false, true);
+      statement.prepared = prepared;
+      statement.sources.push(...sources);
+    }
+    for (const name of isOfSession ? assignedVariables(tokens) : [])
+      this.create(name, false, tokens.filter(({ text }) => text === name).length === 1);
     // The name of a database or a system variable may also be that of a table.
-    const isCommon = /^(?:use|\w+\s+(?:database|schema))\b|^set\s+(?:@@|[^@])/i.test(sql);
-    const objects = isCommon ? [] : this.objectsIn(sql);
-    if (isCommon || objects.length > 0) this.push(sql, isOfSession, objects);
+    const isCommon = this.noteSettings(tokens, definition) || keywordAt(tokens, 0) === 'use';
+    const named = this.objectsIn([...tokens, ...inner]);
+    if (!isCommon && named.length > 0) this.push(sql, isOfSession, named);
+    else if (isCommon) {
+      // Such a SET may restore a setting from a user variable, which every statement then needs.
+      const variables = named.filter(({ name }) => name.startsWith('@'));
+      for (const { steps } of variables) this.common.push(...steps.splice(0));
+      this.push(sql, isOfSession, []);
+    }
   }
 
-  private create(quoted: string, isTable: boolean, isNew: boolean): void {
-    const name = quoted.replaceAll('`', '');
+  /** Whether the statement sets a system variable, or defines a database. */
+  private noteSettings(tokens: readonly Token[], definition: Definition | undefined): boolean {
+    const assignments = keywordAt(tokens, 0) === 'set' ? assignmentsOf(tokens) : [];
+    const keys = assignments.flatMap(({ scope, name }) => (scope === 'user' ? [] : `@@${name}`));
+    if (definition?.object === 'database') keys.push(`${definition.verb} ${definition.names[0]}`);
+    for (const key of keys) this.settings.set(key, tokens);
+    return keys.length > 0;
+  }
+
+  private define(
+    { verb, object, names, isConditional }: Definition,
+    tokens: readonly Token[],
+  ): void {
+    if (!DEFINED_OBJECTS.includes(object)) return;
+    const named = this.objectsIn(tokens);
+    const [name = ''] = names;
+    const own =
+      verb === 'create'
+        ? this.create(name, object === 'table', !isConditional)
+        : this.live.get(name.toLowerCase());
+    own?.definitions.push(tokens);
+    if (verb === 'create' && mentions(tokens, 'select', 'like')) own?.sources.push(...named);
+    for (const to of renamedTables(tokens)) this.create(to, true, false).sources.push(...named);
+  }
+
+  /** One step for each object, so that DROP connects no tables. */
+  private drop({ object: kind, names }: Definition): void {
+    for (const key of names.map((name) => name.toLowerCase())) {
+      const object = this.live.get(key);
+      if (object === undefined) continue;
+      this.push(`DROP ${kind.toUpperCase()} IF EXISTS ${quotedName(object.name)}`, false, [object]);
+      this.live.delete(key);
+    }
+  }
+
+  private create(name: string, isTable: boolean, isNew: boolean): ScriptObject {
     const key = name.toLowerCase();
-    if (isNew || !this.live.has(key)) this.live.set(key, { name, isTable, steps: [] });
+    const kept = isNew ? undefined : this.live.get(key);
+    const object = kept ?? { name, isTable, steps: [], definitions: [], sources: [] };
+    this.live.set(key, object);
+    return object;
   }
 
   private push(sql: string, isOfSession: boolean, objects: readonly ScriptObject[]): void {
@@ -142,10 +216,29 @@ export class ScriptHistory {
     for (const object of objects) object.steps.push(step);
   }
 
-  private objectsIn(sql: string): ScriptObject[] {
-    const words = new Set(sql.toLowerCase().match(WORD));
-    return [...words].flatMap((word) => this.live.get(word) ?? []);
+  private objectsIn(tokens: readonly Token[]): ScriptObject[] {
+    return [...namesOf(tokens)].flatMap((name) => this.live.get(name) ?? []);
   }
+}
+
+function assignedVariables(tokens: readonly Token[]): string[] {
+  const isSet = keywordAt(tokens, 0) === 'set';
+  const isAssigned = (at: number): boolean =>
+    isSymbol(tokens[at + 1], ':=') ||
+    (isSet && isSymbol(tokens[at + 1], '=')) ||
+    keywordAt(tokens, at - 1) === 'into';
+  return tokens
+    .filter(({ kind, text }, at) => kind === 'variable' && !text.startsWith('@@') && isAssigned(at))
+    .map(({ text }) => text);
+}
+
+function withSources(
+  objects: readonly ScriptObject[],
+  isFollowed: (object: ScriptObject) => boolean,
+): ScriptObject[] {
+  const all = new Set(objects);
+  for (const object of all) if (isFollowed(object)) for (const one of object.sources) all.add(one);
+  return [...all];
 }
 
 function inOrder(steps: readonly Step[]): Step[] {
@@ -157,11 +250,18 @@ function latestOf(steps: readonly Step[]): string[] {
   const kept: string[] = [];
   const replaced = new Set<string>();
   for (const { sql, isOfSession } of steps.toReversed()) {
-    const key = /^use\b|^set\s+(?:@@)?([\w.]+)\s*=[^,@]*$/i.exec(sql);
-    const variable = key && (key[1] ?? 'use').toLowerCase();
-    if (!isOfSession || /^prepare\b/i.test(sql)) replaced.clear();
-    if (variable === null || !replaced.has(variable)) kept.push(sql);
-    if (variable !== null) replaced.add(variable);
+    const setting = isOfSession ? settingOf(sql) : undefined;
+    if (!isOfSession || beginsWith(sql, 'prepare')) replaced.clear();
+    if (setting === undefined || !replaced.has(setting)) kept.push(sql);
+    if (setting !== undefined) replaced.add(setting);
   }
   return kept.reverse();
+}
+
+/** The one setting that a statement gives a value which depends on no variable. */
+function settingOf(sql: string): string | undefined {
+  if (beginsWith(sql, 'use')) return 'use';
+  const [only, other] = beginsWith(sql, 'set') ? assignmentsOf(codeOf(sql)) : [];
+  if (only?.scope !== 'session' || other !== undefined) return undefined;
+  return only.value.some(({ kind }) => kind === 'variable') ? undefined : only.name;
 }

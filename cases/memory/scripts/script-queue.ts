@@ -1,19 +1,29 @@
 import { LineCounts } from '../../../checker/contract/line-counts.ts';
-import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
+import type { ScriptProgress } from '../../../checker/contract/script-counts.ts';
 import type { Choices } from '../../shared/choices.ts';
 import { ignoreFailure } from '../../shared/responses.ts';
 import type { SqlScript } from './parse-script.ts';
-import { ScriptRun, type ScriptSite } from './script-run.ts';
+import { ScriptRun } from './script-run.ts';
+import type { ScriptSite } from './script-session.ts';
+import type { ScriptSet } from './script-set.ts';
 
 export interface ScriptJob extends ScriptSite {
-  count(counts: ScriptCounts): void;
+  count(progress: ScriptProgress): void;
   /** Called after each script, to restart a server that is damaged or has failed before it. */
   recover(hasFailed: boolean): Promise<void>;
 }
 
+/** So often is a user's script begun again at once, after it has lost its connection. */
+const RETRIES = 3;
+
 /** The scripts that no job has begun. */
 export class ScriptQueue {
+  private all: readonly SqlScript[] = [];
+  private isNamed = false;
   private readonly due: SqlScript[] = [];
+  /** The pass through each script that the result describes. */
+  private readonly best = new Map<SqlScript, ScriptProgress>();
+  private readonly retries = new Map<SqlScript, number>();
   private isCounted = false;
   /** How many of their statements have run each changed line. */
   private readonly lineCounts = new LineCounts();
@@ -22,20 +32,50 @@ export class ScriptQueue {
     return this.due.length === 0;
   }
 
-  add(scripts: readonly SqlScript[], choices: Choices): void {
-    this.due.push(...inRunningOrder(scripts, choices));
+  add({ scripts, limitUs }: ScriptSet, choices: Choices): void {
+    this.all = inRunningOrder(scripts, choices);
+    this.isNamed = limitUs === undefined;
+    this.repeat();
+  }
+
+  /** Makes all scripts due again. They then meet other quotas, and other faults. */
+  repeat(): void {
+    if (this.isEmpty) for (const script of this.all) this.due.push(script);
   }
 
   async runOn(job: ScriptJob): Promise<void> {
-    if (!this.isCounted) job.count({ given: this.due.length });
+    const given = this.all.reduce((sum, { files }) => sum + files.length, 0);
+    if (!this.isCounted) job.count({ given, ...(this.isNamed && { named: given }) });
     this.isCounted = true;
     while (!this.isEmpty && !job.isOver()) {
-      const script = new ScriptRun(this.due.shift() as SqlScript, job, this.lineCounts);
-      const counts = await script.run().catch(ignoreFailure);
-      job.count(counts ?? { inPart: 1 });
-      await job.recover(counts === undefined);
+      const script = this.due.shift() as SqlScript;
+      const run = new ScriptRun(script, job, this.lineCounts);
+      const progress = await run.run().catch(ignoreFailure);
+      this.count(job, script, progress ?? { inPart: 1 });
+      const retries = (this.retries.get(script) ?? 0) + Number(run.isDisturbed);
+      this.retries.set(script, retries);
+      const mayRetry = progress === undefined || (run.isDisturbed && retries <= RETRIES);
+      if (this.isNamed && mayRetry) this.due.push(script);
+      await job.recover(progress === undefined || run.isDisturbed);
     }
   }
+
+  private count(job: ScriptJob, script: SqlScript, progress: ScriptProgress): void {
+    const { executions = 0, ...ofPass } = progress;
+    job.count({ executions });
+    const best = this.best.get(script);
+    if (best !== undefined && !isBetter(progress, best)) return;
+    this.best.set(script, progress);
+    job.count({ ...ofPass, script: script.files[0]?.name ?? '' });
+  }
+}
+
+/** A fault or the end of the run can spoil one pass, which then says little about the script. */
+function isBetter(pass: ScriptProgress, other: ScriptProgress): boolean {
+  const [whole = 0, otherWhole = 0] = [pass.whole, other.whole];
+  if (whole !== otherWhole) return whole > otherWhole;
+  if (pass.inPart === 1) return (pass.statements ?? 0) > (other.statements ?? 0);
+  return (pass.failing ?? 0) < (other.failing ?? 0);
 }
 
 /** A script may come after others of up to this many times its length. */
@@ -47,7 +87,12 @@ const SPREAD = 4;
  */
 function inRunningOrder(scripts: readonly SqlScript[], choices: Choices): SqlScript[] {
   return scripts
-    .map((script) => ({ script, cost: script.text.length * choices.between(100, 100 * SPREAD) }))
+    .map((script) => ({ script, cost: lengthOf(script) * choices.between(100, 100 * SPREAD) }))
     .sort((a, b) => a.script.rank - b.script.rank || a.cost - b.cost)
     .map(({ script }) => script);
+}
+
+function lengthOf({ files }: SqlScript): number {
+  const steps = files.flatMap((file) => file.steps);
+  return steps.reduce((sum, step) => sum + ('sql' in step ? step.sql.length : 0), 0);
 }

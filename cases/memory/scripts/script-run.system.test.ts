@@ -1,42 +1,216 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
+import { PROGRAM } from '../../../testing/commands/program.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 
-const SCRIPT = `
+const THOUSAND_ROWS = `
 CREATE TABLE d (d INT PRIMARY KEY);
 INSERT INTO d VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
 CREATE TABLE v (id INT PRIMARY KEY, s CHAR(32));
-INSERT INTO v SELECT 100 * a.d + 10 * b.d + c.d, MD5(a.d + b.d) FROM d a, d b, d c;
+INSERT INTO v SELECT 100 * a.d + 10 * b.d + c.d, MD5(a.d + b.d) FROM d a, d b, d c;`;
+
+const FLAGS = ['--scripts=sql', '--run-time=15s', '--nemesis=none'];
+
+function folderWith(files: string | Record<string, string>): string {
+  const folder = temporaryFolder();
+  for (const [name, text] of Object.entries(
+    typeof files === 'string' ? { 'a.sql': files } : files,
+  )) {
+    mkdirSync(dirname(join(folder, 'sql', name)), { recursive: true });
+    writeFileSync(join(folder, 'sql', name), text);
+  }
+  return folder;
+}
+
+async function run(files: string | Record<string, string>, ...flags: string[]) {
+  const folder = folderWith(files);
+  const { stdout } = await wavetankIn(
+    folder,
+    'run',
+    'memory',
+    ...FLAGS,
+    '--seed=1',
+    '--json',
+    ...flags,
+  );
+  const summary = JSON.parse(stdout) as RunSummary;
+  return { folder, summary, counts: (summary.counters as { scripts: ScriptCounts }).scripts };
+}
+
+/** A statement that fails unless the query returns this many rows, because it inserts NULL. */
+function expectRows(query: string, rows: number): string {
+  return `CREATE TABLE proof (a INT NOT NULL); ${query};
+    INSERT INTO proof SELECT IF(COUNT(*) = ${rows}, 1, NULL) FROM (${query}) q;`;
+}
+
+test('a script passes on a healthy cluster, is counted, and replays without its file', async () => {
+  const { folder, summary, counts } = await run(`${THOUSAND_ROWS}
 SELECT * FROM v ORDER BY s;
 BEGIN;
 UPDATE v SET s = 'x' WHERE id < 500;
 COMMIT;
 SELECT RAND();
 SELECT absent FROM v;
-SET GLOBAL autocommit = 0;`;
-
-async function run(script: string, ...flags: string[]) {
-  const folder = temporaryFolder();
-  writeFileSync(join(folder, 'app.sql'), script);
-  const words = ['--scripts=app.sql', '--run-time=15s', '--nemesis=none', '--seed=1', '--json'];
-  const { stdout } = await wavetankIn(folder, 'run', 'memory', ...words, ...flags);
-  return { folder, summary: JSON.parse(stdout) as RunSummary };
-}
-
-test('a script passes on a healthy cluster, is counted, and replays without its file', async () => {
-  const { folder, summary } = await run(SCRIPT);
+SET GLOBAL autocommit = 0;`);
   expect(summary.verdict).toBe('valid');
-  expect(summary.counters).toMatchObject({
-    scripts: { given: 1, whole: 1, statements: 5, uncompared: 1, failing: 1, unsupported: 1 },
+  expect(counts).toMatchObject({
+    given: 1,
+    whole: 1,
+    statements: 5,
+    uncompared: 1,
+    failing: 1,
+    unsupported: 1,
   });
-  writeFileSync(join(folder, 'app.sql'), '');
+  writeFileSync(join(folder, 'sql', 'a.sql'), '');
   expect((await wavetankIn(folder, 'replay', summary.runDir)).exitCode).toBe(0);
 });
 
-test('a script without a statement to put under pressure leaves the run unknown', async () => {
-  const { summary } = await run('CREATE TABLE t (a INT);');
-  expect(summary).toMatchObject({ verdict: 'unknown', cause: expect.stringMatching(/scripts/) });
+test.each<[string, string | Record<string, string>]>([
+  [
+    'a dump whose child table comes first',
+    `/*!40014 SET FOREIGN_KEY_CHECKS=0 */;
+     CREATE TABLE leaf (id INT PRIMARY KEY, tree INT, FOREIGN KEY (tree) REFERENCES tree (id));
+     LOCK TABLES leaf WRITE; INSERT INTO leaf VALUES (1, 7), (2, 7); UNLOCK TABLES;
+     CREATE TABLE tree (id INT PRIMARY KEY); INSERT INTO tree VALUES (7);
+     ${expectRows('SELECT leaf.id FROM leaf JOIN tree ON tree = tree.id', 2)}`,
+  ],
+  [
+    'statements that name generated ids',
+    `CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, a INT);
+     INSERT INTO t (a) VALUES (5), (6); INSERT INTO t (a) SELECT a FROM t ORDER BY id LIMIT 1;
+     SET @n = 0; SELECT @n := @n + 1 FROM t;
+     ${expectRows('SELECT id FROM t WHERE id <= 3 AND @n = 3', 3)}`,
+  ],
+  [
+    'comments and values that read like commands',
+    `/* A header */\n-- and a remark\nCREATE TABLE t (a TEXT);
+     INSERT INTO t VALUES ('sleep mask'), ('a benchmark of mysql.user');
+     ${expectRows('SELECT a FROM t', 2)}`,
+  ],
+  [
+    'migrations',
+    {
+      '10_last.sql': expectRows('SELECT a FROM t WHERE b = 2', 1),
+      '2_column.sql': 'ALTER TABLE t ADD COLUMN b INT; UPDATE t SET b = a + 1;',
+      '2_column.down.sql': 'ALTER TABLE t DROP COLUMN b;',
+      '1_table.sql': 'CREATE TABLE t (a INT); INSERT INTO t VALUES (1);',
+    },
+  ],
+  [
+    'a folder of Dumpling, and a query',
+    {
+      'shop-schema-create.sql': '/*!40101 SET NAMES binary*/;\nCREATE DATABASE `shop`;',
+      'shop.t-schema.sql': 'CREATE TABLE `t` (`a` int);',
+      'shop.t.000000000.sql': 'INSERT INTO `t` VALUES\n(1),\n(2);',
+      'z/1-query.sql': expectRows('SELECT a FROM shop.t', 2),
+    },
+  ],
+  [
+    'two scripts that use the database test',
+    Object.fromEntries(
+      ['a.sql', 'b.sql'].map((name) => [
+        name,
+        `USE test; CREATE TABLE t (a INT); INSERT INTO t VALUES (1); ${expectRows('SELECT a FROM t', 1)}`,
+      ]),
+    ),
+  ],
+  [
+    'a loop of mysqltest',
+    {
+      'a.test': `CREATE TABLE t (a INT);\nlet $i = 3;\nwhile ($i)\n{\n  eval INSERT INTO t VALUES ($i);\n  dec $i;\n}\n${expectRows('SELECT a FROM t', 3)}`,
+    },
+  ],
+  [
+    'a statement from a variable',
+    `USE shop; CREATE TABLE t (a INT); SET @text = CONCAT('INSERT INTO t VALUES (', 1, ')');
+     PREPARE s FROM @text; EXECUTE s; ${expectRows('SELECT a FROM t', 1)}`,
+  ],
+])('%s: nothing fails, and the queries meet their rows', async (_, files) => {
+  const { summary, counts } = await run(files);
+  expect(summary.verdict, summary.cause).toBe('valid');
+  expect(counts.failing).toBe(0);
+});
+
+test.each(['no cap', 'no limit'])('the string %j does not hide a lost row', async (text) => {
+  const script = `${THOUSAND_ROWS} SELECT * FROM v WHERE s <> '${text}' ORDER BY s, id;`;
+  const { summary } = await run(script, '--bug=mem.sortPartitionLost');
+  expect(summary.verdict).toBe('invalid');
+});
+
+test.each([
+  ['CREATE TABLE t (a INT);', 'no statement of the scripts ran under pressure'],
+  [`${THOUSAND_ROWS} SELECT * FROM absent;`, 'sql/a.sql:5 failed with 1146'],
+  [`${THOUSAND_ROWS}\n${expectRows('SELECT d FROM d', 9)}`, 'sql/a.sql:7 failed with 1048'],
+  [`${THOUSAND_ROWS}\nLOAD DATA INFILE 'a' INTO TABLE d;`, 'sql/a.sql:6 was left out'],
+])(
+  'a script that was not tested as it is meant leaves the run unknown (%#)',
+  async (script, cause) => {
+    const { summary } = await run(script);
+    expect(summary).toMatchObject({ verdict: 'unknown', cause: expect.stringContaining(cause) });
+  },
+);
+
+test('a script that the time cuts short leaves the run unknown', async () => {
+  const folder = folderWith(THOUSAND_ROWS + 'SELECT * FROM d;'.repeat(5000));
+  const flags = ['--scripts=sql', '--run-time=1s', '--nemesis=none', '--json'];
+  const summary = JSON.parse(
+    (await wavetankIn(folder, 'run', 'memory', ...flags)).stdout,
+  ) as RunSummary;
+  expect(summary.cause).toBe('1 of 1 script did not run to the end: raise --run-time');
+});
+
+test('the result names the first statements that did not run, and --verbose names all', async () => {
+  const script = `${THOUSAND_ROWS}\nSELECT SLEEP(1);\nSELECT absent FROM d;\nDO SLEEP(2);`;
+  const words = ['run', 'memory', ...FLAGS, '--verbose'];
+  const text = (await wavetankIn(folderWith(script), ...words)).stdout.replaceAll(/\s+/g, ' ');
+  expect(text).toContain('sql/a.sql:7: failed with 1054');
+  expect(text).toContain('sql/a.sql:6 and 1 later line: left out, because it waits');
+  expect(text).toContain('sql/a.sql:6, 8: left out');
+});
+
+/** The text of every file below a folder, with what it has compressed, also inside a page. */
+function contentsOf(folder: string): string {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) =>
+    join(folder, name),
+  );
+  const texts = paths
+    .filter((path) => statSync(path).isFile())
+    .flatMap((path) => {
+      const bytes = readFileSync(path);
+      const text = (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString();
+      const packed = text.match(/H4sI[\w+/=]{40,}/g) ?? [];
+      return [text, ...packed.map((part) => gunzipSync(Buffer.from(part, 'base64')).toString())];
+    });
+  return texts.join('\n');
+}
+
+test.each([
+  ['run', '--seed=1'],
+  ['soak', '--seeds=1'],
+])('no output of a failed %s has a secret of its script', async (command, seed) => {
+  const folder = folderWith(`CREATE USER app IDENTIFIED BY 'secret-1'; -- or secret-2
+mysql -uroot -psecret-3
+${THOUSAND_ROWS}
+SET @password = 'secret-4'; SET NAMES PASSWORD('secret-5');
+SELECT * FROM v WHERE s <> 'sent to the server' /* secret-6 */ ORDER BY s, id;`);
+  const flags = [
+    ...FLAGS,
+    seed,
+    '--bug=mem.sortPartitionLost',
+    '--tmp-storage-quota=1GB',
+    '--verbose',
+  ];
+  const { stdout, stderr } = await execa(process.execPath, [PROGRAM, command, 'memory', ...flags], {
+    cwd: folder,
+    reject: false,
+  });
+  const outputs = stdout + stderr + contentsOf(join(folder, 'store'));
+  expect(outputs).toContain('sent to the server');
+  expect(outputs.match(/secret-\d/g)).toBeNull();
 });

@@ -4,37 +4,30 @@
  * A generator cannot know the feature that a change adds, but the tests of that change do. As in
  * SQLite's out-of-memory tests, each read and write of a script is repeated under rising quotas
  * until it completes (`quota-climb.ts`). The execution that completes carries the script on, so a
- * script runs only once, and is compared with itself instead of its recorded output.
+ * script is compared with itself instead of its recorded output.
  *
- * A statement takes about a millisecond, and a look at the server's log and goroutines many more.
- * So that look comes after the whole climb. Only if it shows something is the climb repeated, with
- * a look after each execution, to learn the quota.
+ * Pressure must not change what later statements see, but even a cancelled INSERT uses up values of
+ * AUTO_INCREMENT. Such a statement runs once with ample memory, and its pressure is postponed until
+ * the script no longer needs its table.
  */
 
-import type { Aftermath, ExecutionRecord } from '../../../checker/contract/execution.ts';
-import { endingByUsage, UNATTRIBUTED } from '../../../checker/contract/execution.ts';
-import { judge } from '../../../checker/contract/judge.ts';
-import { type LineCounts, linesOfAny } from '../../../checker/contract/line-counts.ts';
-import { operatorsIn } from '../../../checker/contract/operators.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
-import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
-import { ConnectionLost } from '../../../cluster/shared/errors.ts';
-import type { Choices } from '../../shared/choices.ts';
+import { ER } from '../../../base/error-codes.ts';
+import { beginsWith, headOf, kindOf } from '../../../base/sql-text/kind.ts';
+import { definitionOf } from '../../../base/sql-text/tables.ts';
+import { contentOf, quotedName, quotedString } from '../../../base/sql-text/tokens.ts';
+import { UNATTRIBUTED } from '../../../checker/contract/execution.ts';
+import type { LineCounts } from '../../../checker/contract/line-counts.ts';
+import type { ScriptProgress } from '../../../checker/contract/script-counts.ts';
+import { codeOf } from '../../../checker/errors/errors.ts';
 import { failureText, ignoreFailure } from '../../shared/responses.ts';
-import { AMPLE_QUOTA_BYTES, quotaSql } from '../execute/ample-quota.ts';
-import { planOf } from '../execute/scenario-runner.ts';
-import type { ScenarioTables } from '../execute/scenario-tables.ts';
-import type { PressureSession, ServerAccess } from '../server-access.ts';
-import { parseScript, type SqlScript } from './parse-script.ts';
-import { type ClimbStep, QuotaClimb, risingQuotas, type ScriptStatement } from './quota-climb.ts';
-import { ScriptHistory } from './script-history.ts';
-import {
-  determinedPart,
-  kindOf,
-  type StatementKind,
-  unfixesTime,
-  withoutLeadingComments,
-} from './statement-kind.ts';
+import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
+import { fillsTables, whyLeftOut } from './left-out.ts';
+import { isMysqltest, type ScriptFile, type SentStep, type SqlScript } from './parse-script.ts';
+import { type PostponedStatement, PostponedStatements } from './postponed-statements.ts';
+import { type PressureResult, ScriptPressure } from './script-pressure.ts';
+import { ScriptSession, type ScriptSite } from './script-session.ts';
+import { ScriptTally } from './script-tally.ts';
+import { type StatementTraits, traitsOf, unfixesTime } from './statement-traits.ts';
 
 /** This makes NOW() deterministic, also after a script has returned to the server's clock. */
 const FIXED_TIME = 'SET timestamp = 1700000000';
@@ -42,270 +35,203 @@ const FIXED_TIME = 'SET timestamp = 1700000000';
 /** With small chunks, small tables spill too. */
 const SETTINGS = ['SET tidb_init_chunk_size = 1', 'SET tidb_max_chunk_size = 32', FIXED_TIME];
 
-/** A record without a violation keeps only so much of its statement. */
-const BRIEF_CHARACTERS = 200;
+/** TiDB's tester sets this, and the plans of its scripts depend on it. */
+const TESTER_SETTING = "SET tidb_enable_clustered_index = 'int_only'";
 
 /**
- * The growth of the quota in percent: if the changed lines are not known, and otherwise by the
- * rarity of those that the statement runs. Smaller steps stop it at more of its allocations.
+ * So many INSERTs of listed rows into one table get pressure, and after those only the 32nd, the
+ * 64th and so on. Each check reads the whole table, which would take a dump quadratic time.
  */
-const GROWTH = {
-  usual: [30, 90],
-  byRarity: [
-    [100, 300],
-    [25, 55],
-    [8, 22],
-  ],
-} as const;
+const PRESSURED_INSERTS = 16;
 
-/** So many statements of each changed line, or of a script that was changed, run on a base too. */
-const SAMPLED_STATEMENTS = 12;
+/** The errors from this code on come from PD and TiKV, and not from the statement. */
+const FIRST_CLUSTER_ERROR = 9000;
 
-export interface ScriptSite {
-  readonly server: ServerAccess;
-  readonly tables: ScenarioTables;
-  readonly choices: Choices;
-  report(record: ExecutionRecord): void;
-  isOver(): boolean;
-}
-
-/** Rejects if the server fails before the script's first statement. */
 export class ScriptRun {
-  private readonly history = new ScriptHistory();
-  private readonly counts = {
-    statements: 0,
-    executions: 0,
-    uncompared: 0,
-    failing: 0,
-    unsupported: 0,
-  };
-  private session: PressureSession | undefined = undefined;
-  /** Whether a statement hangs or the server has died, so that only a restart helps. */
-  private isBroken = false;
+  /** Whether a lost connection or an error of the cluster has spoilt this pass. */
+  isDisturbed = false;
+  private readonly session: ScriptSession;
+  private readonly pressure: ScriptPressure;
+  private readonly tally = new ScriptTally();
+  private readonly postponed = new PostponedStatements();
+  /** By table, since its creation. */
+  private readonly inserts = new Map<string, number>();
+  /** The next file begins in the database in which the last has ended. */
+  private use: string;
 
   constructor(
     private readonly script: SqlScript,
     private readonly site: ScriptSite,
-    private readonly lineCounts: LineCounts,
-  ) {}
+    lineCounts: LineCounts,
+  ) {
+    this.session = new ScriptSession(site.server);
+    this.pressure = new ScriptPressure(this.session, site, lineCounts, script.rank === 0);
+    this.use = `USE ${quotedName(script.database)}`;
+  }
 
-  async run(): Promise<ScriptCounts> {
-    const { script, site, counts } = this;
-    const { statements, unsupported } = parseScript(script);
-    counts.unsupported = unsupported;
+  /** Rejects if the server fails before the script's first statement. */
+  async run(): Promise<ScriptProgress> {
+    const { script, site, tally, pressure } = this;
     site.tables.forget();
     await site.tables.prepare({ setup: [], isScript: true });
-    const database = `\`${script.database}\``;
-    const due = [`CREATE DATABASE ${database}`, `USE ${database}`, ...SETTINGS];
-    let done = 0;
     try {
-      for (const sql of due) await this.send(sql, kindOf(sql));
-      counts.failing = 0;
-      for (; done < statements.length && !this.isBroken && !site.isOver(); done++)
-        await this.execute(withoutLeadingComments(statements[done] as string));
+      await this.session.send(`CREATE DATABASE ${quotedName(script.database)}`);
+      for (const file of script.files) {
+        if (!(await this.runFile(file))) break;
+        tally.counts.whole++;
+      }
+      await this.catchUp(this.postponed.takeAll(), 'ROLLBACK');
     } catch (error) {
       ignoreFailure(error);
-      this.isBroken = true;
+      this.isDisturbed = true;
       const seen = { ...UNATTRIBUTED, error: failureText(error) };
       site.report({ ...seen, ...(await site.server.aftermath('', seen)) });
     }
-    this.session?.close();
-    if (this.isBroken) site.tables.reset();
-    return { ...counts, [done === statements.length ? 'whole' : 'inPart']: 1 };
+    this.session.disconnect();
+    if (pressure.isBroken || this.isDisturbed) site.tables.reset();
+    const unfinished = script.files.length - tally.counts.whole;
+    tally.counts.inPart = Math.min(1, unfinished);
+    return { ...tally.progress, ...(pressure.isBroken && { endedByDefect: unfinished }) };
   }
 
-  private async execute(sql: string): Promise<void> {
-    const kind = this.history.kindOf(sql);
-    if (kind === 'read' || kind === 'write') await this.pressure(sql, kind);
-    else if (kind === 'unsupported') this.counts.unsupported++;
-    else if (kind !== 'diagnostic' && sql !== '') await this.send(sql, kind);
-    if (unfixesTime(sql)) await this.send(FIXED_TIME, 'session');
+  private get mayGoOn(): boolean {
+    return !this.pressure.isBroken && !this.site.isOver();
   }
 
-  /** A lost session takes its transaction and its temporary tables with it. */
-  private async connect(): Promise<PressureSession> {
-    if (this.session !== undefined) return this.session;
-    const session = await this.site.server.connect();
-    session.expectErrors?.();
-    this.session = session;
-    this.history.endTransaction(false);
-    for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...this.history.sessionState])
-      await session.digest(sql, 'text', 0).catch(ignoreFailure);
-    return session;
+  /** Like the `mysql` client, it gives each file a session. Resolves to whether the file has ended. */
+  private async runFile({ name, steps }: ScriptFile): Promise<boolean> {
+    const { session, tally } = this;
+    session.disconnect();
+    session.history.endSession();
+    for (const sql of [this.use, ...SETTINGS, ...(isMysqltest(name) ? [TESTER_SETTING] : [])])
+      await session.send(sql);
+    tally.file = name;
+    for (const step of steps) {
+      if (!this.mayGoOn) return false;
+      tally.line = step.line;
+      if ('sql' in step) await this.runStep(step);
+      else tally.leaveOut(step.reason, step.fillsTables === true);
+    }
+    return true;
   }
 
-  private disconnect(): void {
-    this.session?.close();
-    this.session = undefined;
+  private async runStep({ sql: written, mayFail }: SentStep): Promise<void> {
+    const sql = await this.withPreparedText(written);
+    const reason = sql === written ? undefined : whyLeftOut(sql);
+    if (reason !== undefined) {
+      // The name must not keep an earlier statement, which the next EXECUTE would run instead.
+      await this.session.send(`PREPARE ${headOf(sql, 2)[1]?.source} FROM 'DO 0'`);
+      this.tally.leaveOut(reason, false);
+      return;
+    }
+    const executed = this.session.history.executedBy(sql) ?? sql;
+    const isPressured = ['read', 'write', 'description'].includes(kindOf(executed));
+    const error = await (isPressured ? this.runOnRows(sql, executed) : this.runOnce(sql));
+    if (error === undefined) return;
+    const code = codeOf(error);
+    this.isDisturbed ||= code >= FIRST_CLUSTER_ERROR;
+    const losesData = code === ER.NO_SUCH_TABLE || fillsTables(executed);
+    this.tally.fail(error, losesData, mayFail === true);
   }
 
-  private async send(sql: string, kind: StatementKind): Promise<void> {
-    const session = await this.connect();
-    const result = await session.digest(sql, 'text', 0).catch((error: unknown) => {
-      if (error instanceof ConnectionLost) throw error;
-      return ignoreFailure(error);
-    });
-    if (result === undefined) this.counts.failing++;
-    await this.note(session, sql, kind, result !== undefined);
+  /** Writes out the text of `PREPARE s FROM @text`, which only the server knows. */
+  private async withPreparedText(sql: string): Promise<string> {
+    const [, , , variable] = beginsWith(sql, 'prepare') ? headOf(sql, 4) : [];
+    if (variable?.kind !== 'variable') return sql;
+    const session = await this.session.connect();
+    const result = await session
+      .execute(`SELECT ${sql.slice(variable.start)}`)
+      .catch(ignoreFailure);
+    const text = result?.rows[0]?.[0];
+    return sql.slice(0, variable.start) + quotedString(typeof text === 'string' ? text : '');
   }
 
-  private async note(
-    session: PressureSession,
-    sql: string,
-    kind: StatementKind,
-    hasSucceeded: boolean,
-  ): Promise<void> {
-    const isInTransaction = (await session.observed.ping()) === true;
-    if (hasSucceeded) this.history.add(sql, kind, isInTransaction);
-    else if (!isInTransaction) this.history.endTransaction(kind === 'schema');
+  /** Resolves to the error of the statement, as the next method does. */
+  private async runOnce(sql: string): Promise<string | undefined> {
+    const { session } = this;
+    const { verb, object, names = [] } = definitionOf(headOf(sql, sql.length)) ?? {};
+    if (verb === 'drop' && object === 'table') {
+      const tables = names.map((name) => name.toLowerCase());
+      await this.catchUp(this.postponed.take(tables), 'COMMIT');
+      for (const table of tables) this.inserts.delete(table);
+    }
+    let error = await session.send(sql);
+    const [, database] = beginsWith(sql, 'use') ? headOf(sql, 2) : [];
+    // The owner of a script has its database. A test may mean the error.
+    if (database && error && codeOf(error) === ER.BAD_DB_ERROR && !isMysqltest(this.tally.file)) {
+      await session.send(`CREATE DATABASE ${quotedName(contentOf(database))}`);
+      error = await session.send(sql);
+    }
+    if (database && error === undefined) this.use = sql;
+    if (unfixesTime(sql)) await session.send(FIXED_TIME);
+    return error;
   }
 
-  private async pressure(sql: string, kind: 'read' | 'write'): Promise<void> {
-    const { counts, site } = this;
-    await this.connect();
-    const statement = this.describe(sql, kind === 'write');
-    const { climb, connection } = await this.climb(statement);
-    const last = climb.steps.at(-1) as ClimbStep;
-    const aftermath = await site.server.aftermath(connection, last);
-    const whole = withAftermath(last, aftermath);
-    const hasEvidence = judge({ ...UNATTRIBUTED, ...aftermath }).length > 0;
-    const sample = this.sampleOf(climb, statement);
-    const records = await this.completed(
-      [...climb.steps.slice(0, -1), { ...whole, ...sample }],
-      statement,
-    );
-    const pressured = climb.steps.filter(({ result }) => result !== 'reference');
-    const quotas = pressured.map(({ quotaBytes }) => quotaBytes);
-    const mayRepeat = hasEvidence && !climb.isSessionLost && aftermath.crash === undefined;
-    await this.proceed(climb, statement, whole);
-    const again = mayRepeat ? await this.locate(statement, quotas) : [];
-    const isLocated = again.some((record) => judge(record).length > 0);
-    for (const record of [...records.slice(0, -1), ...(isLocated ? again : records.slice(-1))])
-      site.report(record);
-    counts.executions += pressured.length;
-    if (pressured.length > 0) counts.statements++;
-    if (last.result === 'reference' && last.error !== undefined) counts.failing++;
-    else if (statement.determined === 'nothing') counts.uncompared++;
+  /** @param executed the statement itself, or the one that it executes */
+  private async runOnRows(sql: string, executed: string): Promise<string | undefined> {
+    const { session } = this;
+    await session.connect();
+    const traits = traitsOf(executed, session.history.definitionsOf(sql));
+    const [table = ''] = traits.isWrite ? session.history.tablesOf(sql) : [];
+    if (traits.isPlainInsert && !this.isInsertDue(table.toLowerCase())) return session.send(sql);
+    if (traits.leavesTraces) {
+      this.postponed.add({ sql, traits }, table.toLowerCase());
+      return session.send(sql);
+    }
+    const wasInTransaction = session.history.isInTransaction;
+    const { hasSucceeded, last } = await this.press(sql, traits);
+    if (hasSucceeded || this.pressure.isBroken) return undefined;
+    this.isDisturbed ||= last.ending === 'interrupted';
+    // The script needs the effect of a write that has failed only under pressure.
+    const keepsTransaction = last.session === 'usable' && session.history.isInTransaction;
+    const isRepeatable = traits.isAtomic && last.contents !== 'changed' && !this.isDisturbed;
+    if (
+      isRepeatable &&
+      last.quotaBytes < AMPLE_QUOTA_BYTES &&
+      wasInTransaction === keepsTransaction
+    )
+      return session.send(sql);
+    return last.result === 'reference' || this.isDisturbed ? last.error : undefined;
   }
 
-  /** Counts the changed lines of a statement, and gives it its steps if a base should run it too. */
-  private sampleOf(
-    { steps, hasSucceeded }: QuotaClimb,
-    { sql, isWrite }: ScriptStatement,
-  ): Pick<ExecutionRecord, 'scenario' | 'changedLines'> {
-    const { lineCounts } = this;
-    const changedLines = linesOfAny(steps);
-    lineCounts.add(changedLines);
-    const line = lineCounts.rarest(changedLines);
-    const ofScript = this.script.rank === 0 ? this.counts.statements : Infinity;
-    const earlier = line === undefined ? ofScript : lineCounts.countOf(line);
-    // BATCH commits, so it cannot be repeated on the same tables.
-    if (!hasSucceeded || earlier > SAMPLED_STATEMENTS || /^batch\b/i.test(sql)) return {};
-    const scenario = this.scenarioOf(sql, AMPLE_QUOTA_BYTES, isWrite);
-    return { scenario, ...(changedLines && { changedLines }) };
+  private isInsertDue(table: string): boolean {
+    const number = (this.inserts.get(table) ?? 0) + 1;
+    this.inserts.set(table, number);
+    return number <= PRESSURED_INSERTS || (number & (number - 1)) === 0;
   }
 
-  /** @param isUndone whether it needs a transaction, which is rolled back */
-  private scenarioOf(sql: string, quotaBytes: number, isUndone: boolean): Scenario {
-    const before = this.history.stepsBefore(sql);
-    const past = isUndone && before.past.length === 0 ? ['BEGIN'] : before.past;
-    return { ...before, past, sql, quotaBytes, isScript: true };
-  }
-
-  /** Repeats a climb, to find the execution that has left a panic or a leak behind. */
-  private async locate(
-    statement: ScriptStatement,
-    quotas: readonly number[],
-  ): Promise<ExecutionRecord[]> {
-    const { climb } = await this.climb(statement, [...quotas, AMPLE_QUOTA_BYTES]);
-    const records = await this.completed(climb.steps, statement);
-    await this.proceed(climb, statement, climb.steps.at(-1) as ClimbStep);
-    return records;
-  }
-
-  private describe(sql: string, isWrite: boolean): ScriptStatement {
-    const { history } = this;
-    // BATCH commits in parts, and so keeps those that precede a cancellation.
-    const isAtomic = isWrite && !/^batch\b/i.test(sql);
-    const definitions = history.definitionsOf(sql);
-    const isSplit = /\btidb_(?:batch_|dml_type)/i.test(definitions);
-    const readsRows = !/^(?:insert|replace)\b/i.test(sql) || /\bselect\b/i.test(sql);
-    return {
+  private async press(sql: string, traits: StatementTraits): Promise<PressureResult> {
+    const { history } = this.session;
+    const { isWrite, isAtomic, isPlainInsert, determined } = traits;
+    const result = await this.pressure.apply({
       sql,
       isWrite,
-      determined: determinedPart(sql, definitions),
-      tables: isAtomic && !isSplit ? history.tablesOf(sql) : [],
-      canRehearse: isAtomic && !isSplit && readsRows && !history.isInTransaction,
-    };
-  }
-
-  /** @param again the quotas of a climb that is repeated, with a look after each execution */
-  private async climb(
-    statement: ScriptStatement,
-    again?: readonly number[],
-  ): Promise<{ climb: QuotaClimb; connection: string }> {
-    const { server, choices } = this.site;
-    const session = await this.connect();
-    const connection = session.observed.id;
-    const climb = new QuotaClimb(server, session, statement, async (record) =>
-      // Only the log has the stack of a panic, and the climb goes on after it.
-      again || record.ending === 'panicked'
-        ? withAftermath(record, await server.aftermath(connection, record))
-        : record,
-    );
-    const growthOf = (): readonly [number, number] => {
-      const lines = linesOfAny(climb.steps);
-      return lines ? GROWTH.byRarity[this.lineCounts.rarityOf(lines)] : GROWTH.usual;
-    };
-    await climb.climb(again ?? risingQuotas(choices, growthOf));
-    if (climb.isSessionLost) this.disconnect();
-    return { climb, connection };
-  }
-
-  private async proceed(
-    climb: QuotaClimb,
-    { sql, isWrite }: ScriptStatement,
-    last: ExecutionRecord,
-  ): Promise<void> {
-    this.isBroken ||=
-      last.ending === 'hung' || climb.steps.some(({ crash }) => crash) || last.crash !== undefined;
-    if (this.session !== undefined && !this.isBroken)
-      await this.note(this.session, sql, isWrite ? 'write' : 'read', climb.hasSucceeded);
-  }
-
-  /** Gives each record with a violation its plan and the steps that repeat it. */
-  private async completed(
-    steps: readonly ClimbStep[],
-    { sql, isWrite }: ScriptStatement,
-  ): Promise<ExecutionRecord[]> {
-    const isFlawed = steps.map((step) => judge(step).length > 0);
-    const brief = (step: ClimbStep): ExecutionRecord => ({
-      ...step,
-      sql: sql.slice(0, BRIEF_CHARACTERS),
+      determined,
+      tables: isAtomic ? history.tablesOf(sql) : [],
+      canRehearse: isAtomic && !isPlainInsert && !history.isInTransaction,
     });
-    if (!isFlawed.includes(true)) return steps.map(brief);
-    const { settings } = this.history.stepsBefore(sql);
-    const plan = await this.site.tables
-      .withSession(async (session) => {
-        session.expectErrors?.();
-        for (const each of settings) await session.digest(each, 'text', 0);
-        return planOf(session, sql);
-      })
-      .catch((error: unknown) => ignoreFailure(error) ?? '');
-    return steps.map(({ contentsSql: contents, ...step }, at) => {
-      if (!isFlawed[at]) return brief(step);
-      // Its script shows the right rows first, and has to undo them.
-      const isUndone = isWrite && (step.result === 'different' || contents !== undefined);
-      const scenario = {
-        ...this.scenarioOf(sql, step.quotaBytes, isUndone),
-        ...(contents && { contents }),
-      };
-      return { ...step, plan, operators: operatorsIn(plan), scenario };
-    });
+    const { counts } = this.tally;
+    counts.executions += result.executions;
+    if (result.executions > 0) counts.statements++;
+    if (result.hasSucceeded && determined === 'nothing') counts.uncompared++;
+    return result;
   }
-}
 
-function withAftermath(step: ClimbStep, aftermath: Aftermath): ClimbStep {
-  const record = { ...step, ...aftermath };
-  return { ...record, ending: endingByUsage(record) };
+  /**
+   * Puts postponed statements under pressure. They have run before, so they may now fail.
+   *
+   * @param ending ends an open transaction, as the script is about to do
+   */
+  private async catchUp(statements: readonly PostponedStatement[], ending: string): Promise<void> {
+    const { session } = this;
+    for (const { sql, traits } of statements) {
+      if (!this.mayGoOn) return;
+      if (session.history.isInTransaction) await session.send(ending);
+      // An INSERT … SELECT may double its table each time, and any other write may cascade.
+      const isUndone = traits.isAtomic && !(traits.isPlainInsert && ending === 'ROLLBACK');
+      if (isUndone) await session.send('BEGIN');
+      await this.press(sql, traits);
+      if (isUndone && !this.pressure.isBroken) await session.send('ROLLBACK');
+    }
+  }
 }

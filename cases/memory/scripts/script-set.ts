@@ -3,6 +3,9 @@ import type { SqlScript } from './parse-script.ts';
 /** The scripts of a run. */
 export interface ScriptSet {
   readonly scripts: readonly SqlScript[];
-  /** They end after this time, so that the search gets the rest; absent: they come first. */
+  /**
+   * Only for the scripts of TiDB's checkout, which nobody has named: they end after this time, so
+   * that the search gets the rest.
+   */
   readonly limitUs?: number;
 }

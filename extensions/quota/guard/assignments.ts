@@ -1,15 +1,6 @@
 /** Decides which assignments of a SET statement act on nothing but the session. */
-import { depthsOf, isSymbol, RefusedSql, type Token } from './tokens.ts';
-
-export interface SetAssignment {
-  /** `unknown`: it is not of the form `name = value`, as in SET NAMES. */
-  readonly scope: 'user' | 'session' | 'global' | 'unknown';
-  /** Without `@@` and its scope; for an unknown form its first word. */
-  readonly name: string;
-  readonly value: readonly Token[];
-  /** All its tokens; at least one. */
-  readonly tokens: readonly Token[];
-}
+import type { SetAssignment } from '../../../base/sql-text/assignments.ts';
+import { RefusedSql } from './tokens.ts';
 
 /**
  * Variables that shape a plan, its execution or the data. Each is confined to the session in TiDB
@@ -33,33 +24,6 @@ const SESSION_VARIABLE = new RegExp(
 
 /** A mode may be a number or an expression too, which could hide NO_BACKSLASH_ESCAPES. */
 const PLAIN_SQL_MODE = /^(?!.*no_backslash_escapes)['"]?(?:[a-z][a-z_\d]*(?:, ?|\b))*['"]?$/;
-
-const SCOPES = ['session', 'local', 'global', 'instance', 'persist', 'persist_only'];
-
-/** @param statement starts with SET, and has no hints */
-export function assignmentsOf(statement: readonly Token[]): SetAssignment[] {
-  const depths = depthsOf(statement);
-  const groups: Token[][] = [];
-  for (const [at, token] of statement.entries()) {
-    if (at === 0 || (depths[at] === 0 && isSymbol(token, ','))) groups.push([]);
-    else groups.at(-1)?.push(token);
-  }
-  return groups.filter((tokens) => tokens.length > 0).map(assignmentOf);
-}
-
-function assignmentOf(tokens: readonly Token[]): SetAssignment {
-  const keyword = SCOPES.find((word) => tokens[0]?.kind === 'word' && tokens[0].text === word);
-  const [target, operator, ...value] = tokens.slice(keyword === undefined ? 0 : 1);
-  const { kind, text = '' } = target ?? {};
-  const isAssigned = isSymbol(operator, '=') || isSymbol(operator, ':=');
-  const isUser = kind === 'variable' && !text.startsWith('@@');
-  if (isUser && keyword === undefined) return { scope: 'user', name: text, value, tokens };
-  const [, prefix = keyword ?? 'session', name = ''] =
-    /^(?:@@(?:(\w+)\.)?)?(.*)$/s.exec(text) ?? [];
-  const isGlobal = [prefix, keyword ?? prefix].some((one) => one !== 'session' && one !== 'local');
-  const scope = isGlobal ? 'global' : isAssigned ? 'session' : 'unknown';
-  return { scope, name, value, tokens };
-}
 
 export function isConfined({ scope, name }: SetAssignment): boolean {
   return scope === 'user' || (scope === 'session' && SESSION_VARIABLE.test(name));

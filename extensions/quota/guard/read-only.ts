@@ -3,14 +3,13 @@
  * has a reserved word, and TiDB has no stored functions, so those with side effects can be listed.
  */
 import {
-  executableComment,
   functionAt,
   hasKeywords,
   isSymbol,
-  RefusedSql,
   type Token,
   withoutHints,
-} from './tokens.ts';
+} from '../../../base/sql-text/tokens.ts';
+import { executableComment, RefusedSql } from './tokens.ts';
 
 const QUERY_KEYWORDS = ['select', 'with', 'table', 'values'];
 
@@ -65,7 +64,7 @@ export function assertReadOnly(query: readonly Token[]): void {
   assertNoSideEffects(query);
   const tokens = withoutHints(query);
   for (const [at, token] of tokens.entries()) {
-    if (token.kind === 'table option') throw executableComment(token.start);
+    if (token.kind === 'executable') throw executableComment(token.start);
     if (isSymbol(token, ':=')) {
       throw new RefusedSql(
         token.start,

@@ -2,19 +2,20 @@
  * Decides whether a statement may prepare the data of a query. It runs in Wavetank's own database,
  * so it is confined if it is of a kind that acts only on tables, and names no other database.
  */
-import { OWNER_TABLE } from '../../servers/connect/test-database.ts';
-import { assertConfined, assignmentsOf } from './assignments.ts';
-import { assertNoSideEffects, assertReadOnly } from './read-only.ts';
+
+import { assignmentsOf } from '../../../base/sql-text/assignments.ts';
 import {
   depthsOf,
-  executableComment,
   hasKeywords,
   isName,
   isSymbol,
-  RefusedSql,
   type Token,
   withoutHints,
-} from './tokens.ts';
+} from '../../../base/sql-text/tokens.ts';
+import { OWNER_TABLE } from '../../servers/connect/test-database.ts';
+import { assertConfined } from './assignments.ts';
+import { assertNoSideEffects, assertReadOnly } from './read-only.ts';
+import { executableComment, RefusedSql } from './tokens.ts';
 
 const KINDS = [
   'create table',
@@ -47,7 +48,7 @@ export function assertSetupStatement(statement: readonly Token[]): void {
   const depths = depthsOf(tokens);
   for (const [at, token] of tokens.entries()) {
     const mayQualify = isSymbol(tokens[at + 1], '.');
-    if (token.kind === 'table option' && (!kind.startsWith('create') || mayQualify)) {
+    if (token.kind === 'executable' && (!kind.startsWith('create') || mayQualify)) {
       throw executableComment(token.start);
     }
     if (isName(token) && token.text === OWNER_TABLE) {

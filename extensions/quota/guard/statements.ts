@@ -2,9 +2,11 @@
  * This folder keeps `wavetank quota` from changing a user's data. A query must only read
  * (`read-only.ts`), a setup statement must stay within Wavetank's own database
  * (`setup-statement.ts`), and a SET must affect only the session (`assignments.ts`).
- * `nondeterminism.ts` finds the queries whose result may differ between two correct executions.
  */
-import { isSymbol, lineFeedsIn, type Token, tokensOf } from './tokens.ts';
+
+import { lineFeedsIn } from '../../../base/sql-text/lexer.ts';
+import { isSymbol, type Token } from '../../../base/sql-text/tokens.ts';
+import { acceptedTokensOf } from './tokens.ts';
 
 export interface TokenizedStatement {
   /** Exactly the text from its first token to its last. */
@@ -15,9 +17,9 @@ export interface TokenizedStatement {
 }
 
 /** Splits a text at its semicolons. Throws a `Refusal`. */
-export function statementsOf(text: string): TokenizedStatement[] {
+export function acceptedStatementsOf(text: string): TokenizedStatement[] {
   const groups: Token[][] = [[]];
-  for (const token of tokensOf(text)) {
+  for (const token of acceptedTokensOf(text)) {
     if (isSymbol(token, ';')) groups.push([]);
     else groups.at(-1)?.push(token);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { tokensOf } from './tokens.ts';
+import { acceptedTokensOf } from './tokens.ts';
 import { guardedViews } from './views.ts';
 
 /** As TiDB prints them in INFORMATION_SCHEMA.VIEWS. */
@@ -23,12 +23,12 @@ const session: Session = {
 };
 
 test('a side effect is found behind two views', async () => {
-  await expect(guardedViews(session, tokensOf('SELECT * FROM invoices'), 'shop')).rejects.toThrow(
-    'the view billing.numbered, in which NEXTVAL() advances a sequence',
-  );
+  await expect(
+    guardedViews(session, acceptedTokensOf('SELECT * FROM invoices'), 'shop'),
+  ).rejects.toThrow('the view billing.numbered, in which NEXTVAL() advances a sequence');
 });
 
 test('only the views that the query can read count', async () => {
-  const views = await guardedViews(session, tokensOf('SELECT numbered FROM top'), 'shop');
-  expect(views).toEqual([tokensOf('SELECT `a` AS `a` FROM `shop`.`t` LIMIT 10')]);
+  const views = await guardedViews(session, acceptedTokensOf('SELECT numbered FROM top'), 'shop');
+  expect(views).toEqual([acceptedTokensOf('SELECT `a` AS `a` FROM `shop`.`t` LIMIT 10')]);
 });

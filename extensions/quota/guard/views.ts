@@ -1,7 +1,8 @@
+import { isName, type Token } from '../../../base/sql-text/tokens.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { assertReadOnly } from './read-only.ts';
-import { isName, RefusedSql, type Token, tokensOf } from './tokens.ts';
+import { acceptedTokensOf, RefusedSql } from './tokens.ts';
 
 /**
  * Applies the guards to the views that a query may read, directly or through other views, and
@@ -35,7 +36,7 @@ export async function guardedViews(
 
 function guardedDefinition(view: string, definition: string): Token[] {
   try {
-    const tokens = tokensOf(definition);
+    const tokens = acceptedTokensOf(definition);
     assertReadOnly(tokens);
     return tokens;
   } catch (error) {

@@ -2,10 +2,14 @@
  * Removes the statements that dumps and bug reports have around their tables and their query. It
  * only edits text, and the guards judge what remains.
  */
-import { assignmentsOf, isConfined, type SetAssignment } from '../guard/assignments.ts';
+
+import { assignmentsOf, type SetAssignment } from '../../../base/sql-text/assignments.ts';
+import { lineFeedsIn } from '../../../base/sql-text/lexer.ts';
+import { hasKeywords, type Token } from '../../../base/sql-text/tokens.ts';
+import { isConfined } from '../guard/assignments.ts';
 import { isQuery } from '../guard/read-only.ts';
-import { statementsOf, type TokenizedStatement } from '../guard/statements.ts';
-import { hasKeywords, lineFeedsIn, RefusedSql, type Token } from '../guard/tokens.ts';
+import { acceptedStatementsOf, type TokenizedStatement } from '../guard/statements.ts';
+import { RefusedSql } from '../guard/tokens.ts';
 import { blanked } from './executable-comments.ts';
 import type { Ignored } from './ignored.ts';
 
@@ -61,7 +65,7 @@ class Directives {
     private readonly text: string,
     private readonly ignored: Ignored,
   ) {
-    this.statements = statementsOf(text);
+    this.statements = acceptedStatementsOf(text);
     const starts = this.statements.map(startOf);
     this.createsTables = starts.some((start) => start.startsWith('create table '));
     this.createdDatabases = new Set(starts.map((start) => databaseIn('create', start)));

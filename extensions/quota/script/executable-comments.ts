@@ -1,5 +1,5 @@
 /** Resolves the executable comments of dumps and of SHOW CREATE TABLE, which the guards refuse. */
-import { lexemesOf, lineFeedsIn } from '../guard/tokens.ts';
+import { lexemesOf, lineFeedsIn } from '../../../base/sql-text/lexer.ts';
 import type { Ignored } from './ignored.ts';
 
 /** TiDB executes the content whatever the version number is. */

@@ -5,16 +5,14 @@
  * the server will receive.
  */
 
-import { stripVTControlCharacters } from 'node:util';
+import { kindOf } from '../../../base/sql-text/kind.ts';
+import { delimiterSetBy, statementsOf } from '../../../base/sql-text/statements.ts';
+import { sqlOfTranscript } from '../../../base/sql-text/transcript.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import { lexemesOf, RefusedSql } from '../guard/tokens.ts';
+import { RefusedSql } from '../guard/tokens.ts';
 import { type Script, withoutDirectives } from './directives.ts';
-import { withoutExecutableComments } from './executable-comments.ts';
+import { blanked, withoutExecutableComments } from './executable-comments.ts';
 import { Ignored } from './ignored.ts';
-import { sqlOfTranscript } from './transcript.ts';
-
-const WIDE_SPACE = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
-const ZERO_WIDTH = /\u200b|\u2060|\ufeff/g;
 
 export interface ReadScript extends Script {
   /** The parts that were left out, with their lines. */
@@ -24,8 +22,8 @@ export interface ReadScript extends Script {
 /** Throws a `UsageError` that names the line. */
 export function readScript(name: string, file: string): ReadScript {
   const ignored = new Ignored();
-  const sql = sqlOfTranscript(withoutColours(file).replaceAll(/\r\n?/g, '\n'), ignored);
-  const text = withoutExecutableComments(withPlainSeparators(sql), ignored);
+  const sql = withoutDelimiters(sqlOfTranscript(file, ignored), ignored);
+  const text = withoutExecutableComments(sql, ignored);
   try {
     return { ...withoutDirectives(text, ignored), ignored: ignored.texts() };
   } catch (error) {
@@ -33,20 +31,19 @@ export function readScript(name: string, file: string): ReadScript {
   }
 }
 
-/** A terminal's log has colour codes outside of strings; inside them alone they are data. */
-function withoutColours(text: string): string {
-  return lexemesOf(text).includes('\u001b') ? stripVTControlCharacters(text) : text;
-}
-
-/** Replaces `\G`, and the spaces and semicolons of web pages and input methods, outside quotes. */
-function withPlainSeparators(text: string): string {
-  const lexemes = lexemesOf(text);
-  return lexemes
-    .map((lexeme, i) => {
-      if (lexeme === '\\' && /^g$/i.test(lexemes[i + 1] ?? '')) return ';';
-      if (/^g$/i.test(lexeme) && lexemes[i - 1] === '\\') return '';
-      if (/^(?:['"`#]|--|\/\*)/.test(lexeme)) return lexeme;
-      return lexeme.replaceAll(WIDE_SPACE, ' ').replaceAll(ZERO_WIDTH, '').replaceAll('；', ';');
-    })
-    .join('');
+/** Restores the semicolons after DELIMITER, which dumps use only around stored programs. */
+function withoutDelimiters(text: string, ignored: Ignored): string {
+  let result = '';
+  let copied = 0;
+  for (const { sql, line, start, end, delimiter, isCommand } of statementsOf(text)) {
+    const setsDelimiter = isCommand && delimiterSetBy(sql) !== undefined;
+    if (!setsDelimiter && (delimiter === ';' || delimiter === '')) continue;
+    const isProgram = kindOf(sql) === 'program';
+    if (isProgram) ignored.add(line, 'a trigger or stored routine, which TiDB does not have');
+    const source = text.slice(start, end);
+    result += text.slice(copied, start);
+    result += setsDelimiter || isProgram ? blanked(source) : `${source};`;
+    copied = end + delimiter.length;
+  }
+  return result + text.slice(copied);
 }

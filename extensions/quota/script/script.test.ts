@@ -48,7 +48,7 @@ describe('a dump', () => {
       'line 7: USE',
       'line 9 and 1 more: LOCK TABLES and UNLOCK TABLES',
       'line 10: DISABLE KEYS and ENABLE KEYS',
-      'line 13: a trigger or stored routine',
+      'line 14: a trigger or stored routine',
       'line 17: a view that the query does not read',
     ]);
   });

@@ -30,7 +30,10 @@ export function scriptsOfRun(
   }
   const changed = changedFiles(baseCommit());
   return {
-    scripts: scripts.map((script) => ({ ...script, rank: rankOf(script.name, changed) })),
+    scripts: scripts.map((script) => ({
+      ...script,
+      rank: Math.min(...script.files.map(({ name }) => rankOf(name, changed))),
+    })),
     ...(isDefault && { limitUs: DEFAULT_SHARE * options.runTimeUs }),
   };
 }

@@ -1,5 +1,5 @@
 /** Smaller variants of a scenario's setup. They are cut from its text, so some are invalid. */
-import { createdTable } from '../../../cases/memory/execute/scenario-tables.ts';
+import { createdTable } from '../../../base/sql-text/tables.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { lexemesOf, listIn } from './smaller-statements.ts';
 

@@ -4,7 +4,7 @@ import type { Versions } from '../../../reports/model/run-report.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { FileFormat, readJson } from '../file-format.ts';
-import { recordToFormat2 } from '../upgrade/record.ts';
+import { recordToFormat2, recordToFormat3 } from '../upgrade/record.ts';
 
 /** Content of `run.json`: enough to repeat the run, and its result. */
 export interface RunRecord {
@@ -24,7 +24,10 @@ export interface RunRecord {
   readonly partialHistory?: true;
 }
 
-export const RECORD: FileFormat<RunRecord> = new FileFormat({ 2: recordToFormat2 });
+export const RECORD: FileFormat<RunRecord> = new FileFormat({
+  2: recordToFormat2,
+  3: recordToFormat3,
+});
 
 /** Throws a `UsageError` if the file is damaged, or is not one of ours. */
 export function readRecord(path: string): RunRecord {

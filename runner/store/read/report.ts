@@ -5,9 +5,17 @@ import type { Reproduction } from '../../../reports/model/reproduction.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { FILE_LIMITS, readExactly } from '../../settings/read-text.ts';
 import { FileFormat, parseJson } from '../file-format.ts';
-import { reportToFormat2, reproductionToFormat2, sweepToFormat2 } from '../upgrade/report.ts';
+import {
+  reportToFormat2,
+  reportToFormat3,
+  reproductionToFormat2,
+  sweepToFormat2,
+} from '../upgrade/report.ts';
 
-export const RUN_REPORT: FileFormat<RunReport> = new FileFormat({ 2: reportToFormat2 });
+export const RUN_REPORT: FileFormat<RunReport> = new FileFormat({
+  2: reportToFormat2,
+  3: reportToFormat3,
+});
 export const SWEEP: FileFormat<QuotaReport> = new FileFormat({ 2: sweepToFormat2 });
 export const REPRODUCTION: FileFormat<Reproduction> = new FileFormat({ 2: reproductionToFormat2 });
 

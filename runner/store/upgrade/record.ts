@@ -1,5 +1,7 @@
 /** The migrations of `run.json`. */
 import { capabilitiesOf } from '../../../cases/index.ts';
+import { parseScripts } from '../../../cases/memory/scripts/parse-script.ts';
+import type { SourceFile } from '../../../cases/memory/scripts/source-file.ts';
 import type { Versions } from '../../../reports/model/run-report.ts';
 import type { CaseOverrides, RunOptions } from '../../settings/options.ts';
 import { targetOf } from '../../settings/target.ts';
@@ -24,6 +26,21 @@ export function recordToFormat2({ summary, ...stored }: RecordOfFormat1): RunRec
     historyFormat: 1,
     options: withDefaultsOfTrace(stored.options, versions),
     ...(summary && { summary: summaryToFormat2(summary) }),
+  };
+}
+
+export function recordToFormat3(stored: RunRecord): RunRecord {
+  return { ...stored, options: withParsedScripts(stored.options) };
+}
+
+/** Format 2 has the whole text of each script. Each ran alone, and the search followed them. */
+export function withParsedScripts(options: RunOptions): RunOptions {
+  const files = options.sqlScripts as unknown as readonly SourceFile[] | undefined;
+  if (files === undefined) return options;
+  return {
+    ...options,
+    sqlScripts: files.flatMap((file) => parseScripts([file])),
+    caseOverrides: { search: 'full', ...options.caseOverrides },
   };
 }
 

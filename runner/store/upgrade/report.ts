@@ -5,8 +5,10 @@ import { countPerformance, PERFORMANCE } from '../../../checker/rows/performance
 import type { QuotaReport } from '../../../reports/model/quota-sweep.ts';
 import type { Reproduction } from '../../../reports/model/reproduction.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
+import type { RunOptions } from '../../settings/options.ts';
 import { composeMeasurements } from '../measurements.ts';
 import { findingToFormat2 } from './finding.ts';
+import { withParsedScripts } from './record.ts';
 import {
   type SummaryOfFormat1,
   summaryToFormat2,
@@ -70,4 +72,10 @@ export function reproductionToFormat2(report: Reproduction): Reproduction {
     column.summary ? { ...column, summary: summaryToFormat2(column.summary) } : column,
   );
   return { ...report, columns };
+}
+
+export function reportToFormat3(saved: RunReport): RunReport {
+  return saved.options
+    ? { ...saved, options: withParsedScripts(saved.options as RunOptions) }
+    : saved;
 }

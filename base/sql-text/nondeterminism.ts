@@ -2,8 +2,30 @@
  * Finds the constructs whose result SQL leaves open. A spill changes the order in which rows reach
  * an operator, so with one of them a correct server may return another result.
  */
-import type { Nondeterminism } from '../../../checker/quota/sweep.ts';
-import { depthsOf, functionAt, hasKeywords, isName, type Token, withoutHints } from './tokens.ts';
+import {
+  depthsOf,
+  functionAt,
+  hasKeywords,
+  isName,
+  isSymbol,
+  keywordAt,
+  mentions,
+  type Token,
+  withoutHints,
+} from './tokens.ts';
+
+interface OpenConstructs {
+  readonly constructs: readonly string[];
+  /** Whether even the number of rows may differ. */
+  readonly affectsRowCount: boolean;
+}
+
+interface SessionSettings {
+  /** Whether its sql_mode lacks ONLY_FULL_GROUP_BY. */
+  readonly allowsLooseGroups?: boolean;
+  /** Whether it has set `timestamp`. */
+  readonly hasFixedClock?: boolean;
+}
 
 const ORDER_DEPENDENT = new Set([
   ...['group_concat', 'json_arrayagg', 'json_objectagg', 'any_value'],
@@ -12,13 +34,18 @@ const ORDER_DEPENDENT = new Set([
 ]);
 
 const VOLATILE_FUNCTIONS = new Set([
-  ...['rand', 'random_bytes', 'uuid', 'uuid_short', 'now', 'sysdate', 'curdate', 'curtime'],
-  ...['unix_timestamp', 'found_rows', 'row_count', 'lastval', 'is_free_lock', 'is_used_lock'],
+  ...['rand', 'random_bytes', 'uuid', 'uuid_short', 'uuid_v4', 'uuid_v7', 'sysdate'],
+  ...['found_rows', 'row_count', 'last_insert_id', 'connection_id'],
+  ...['nextval', 'lastval', 'setval', 'is_free_lock', 'is_used_lock'],
 ]);
 
-/** Functions that need no parentheses, and the databases that no snapshot covers. */
-const VOLATILE_NAME =
-  /^(?:(?:current|utc)_(?:date|time|timestamp)|localtime(?:stamp)?|\w+_schema|tablesample)$/;
+const CLOCK_FUNCTIONS = ['now', 'curdate', 'curtime', 'unix_timestamp'];
+
+/** These functions need no parentheses. */
+const CLOCK_KEYWORD = /^(?:(?:current|utc)_(?:date|time|timestamp)|localtime(?:stamp)?)$/;
+
+/** No snapshot covers these databases. */
+const SERVER_DATABASE = /^(?:information|performance|metrics|workload)_schema$/;
 
 /** With these, the values of the outermost SELECT decide how many rows it returns. */
 const FILTERS_BY_VALUE = ['distinct', 'having', 'union', 'except', 'intersect'];
@@ -27,21 +54,19 @@ const FILTERS_BY_VALUE = ['distinct', 'having', 'union', 'except', 'intersect'];
 export function nondeterminismOf(
   query: readonly Token[],
   views: readonly (readonly Token[])[],
-  sqlMode: string,
-): Nondeterminism {
-  const allowsLooseGroups = !/ONLY_FULL_GROUP_BY/i.test(sqlMode);
+  { allowsLooseGroups = false, hasFixedClock = false }: SessionSettings,
+): OpenConstructs {
   const constructs = new Set<string>();
   let affectsRowCount = false;
   for (const statement of [query, ...views]) {
     const tokens = withoutHints(statement);
     const depths = depthsOf(tokens);
-    const has = (keywords: string) => tokens.some((_, at) => hasKeywords(tokens, at, keywords));
-    const isSimple = statement === query && !FILTERS_BY_VALUE.some(has);
+    const isSimple = statement === query && !mentions(tokens, ...FILTERS_BY_VALUE);
     const hasSubqueries = tokens.some(
       (_, at) => depths[at] !== 0 && hasKeywords(tokens, at, 'select'),
     );
     for (const at of tokens.keys()) {
-      const volatile = volatileAt(tokens, at);
+      const volatile = volatileAt(tokens, at) ?? (hasFixedClock ? undefined : clockAt(tokens, at));
       const construct = volatile ?? orderDependentAt(tokens, at, allowsLooseGroups);
       if (construct === undefined) continue;
       constructs.add(construct);
@@ -54,11 +79,25 @@ export function nondeterminismOf(
 }
 
 function volatileAt(tokens: readonly Token[], at: number): string | undefined {
-  const token = tokens[at];
-  if (!isName(token)) return undefined;
+  const token = tokens[at] as Token;
+  if (hasKeywords(tokens, at, 'next value for')) return 'NEXTVAL';
+  const called = functionAt(tokens, at) ?? '';
+  // Most of TiDB's own functions and many system variables show the state of the server.
   const isVolatile =
-    VOLATILE_NAME.test(token.text) || VOLATILE_FUNCTIONS.has(functionAt(tokens, at) ?? '');
+    VOLATILE_FUNCTIONS.has(called) ||
+    (called.startsWith('tidb_') && keywordAt(tokens, at - 1) !== 'into') ||
+    (token.kind === 'variable' && token.text.startsWith('@@')) ||
+    isSymbol(token, ':=') ||
+    keywordAt(tokens, at) === 'tablesample' ||
+    (isName(token) && SERVER_DATABASE.test(token.text));
   return isVolatile ? token.text.toUpperCase() : undefined;
+}
+
+function clockAt(tokens: readonly Token[], at: number): string | undefined {
+  const readsClock =
+    CLOCK_FUNCTIONS.includes(functionAt(tokens, at) ?? '') ||
+    CLOCK_KEYWORD.test(keywordAt(tokens, at));
+  return readsClock ? tokens[at]?.text.toUpperCase() : undefined;
 }
 
 function orderDependentAt(tokens: readonly Token[], at: number, allowsLooseGroups: boolean) {

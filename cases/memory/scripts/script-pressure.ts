@@ -1,0 +1,188 @@
+/**
+ * Puts the statements of one script under pressure, and reports their executions.
+ *
+ * A statement takes about a millisecond, and a look at the server's log and goroutines many more.
+ * So that look comes after the whole climb. Only if it shows something is the climb repeated, with
+ * a look after each execution, to learn the quota.
+ */
+
+import { beginsWith } from '../../../base/sql-text/kind.ts';
+import type { Aftermath, ExecutionRecord } from '../../../checker/contract/execution.ts';
+import { endingByUsage, UNATTRIBUTED } from '../../../checker/contract/execution.ts';
+import { judge } from '../../../checker/contract/judge.ts';
+import { type LineCounts, linesOfAny } from '../../../checker/contract/line-counts.ts';
+import { operatorsIn } from '../../../checker/contract/operators.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { ignoreFailure } from '../../shared/responses.ts';
+import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
+import { planOf } from '../execute/scenario-runner.ts';
+import { type ClimbStep, QuotaClimb, risingQuotas, type ScriptStatement } from './quota-climb.ts';
+import type { ScriptSession, ScriptSite } from './script-session.ts';
+
+/** A record without a violation keeps only so much of its statement. */
+const BRIEF_CHARACTERS = 200;
+
+/**
+ * The growth of the quota in percent: if the changed lines are not known, and otherwise by the
+ * rarity of those that the statement runs. Smaller steps stop it at more of its allocations.
+ */
+const GROWTH = {
+  usual: [30, 90],
+  byRarity: [
+    [100, 300],
+    [25, 55],
+    [8, 22],
+  ],
+} as const;
+
+/** So many statements of each changed line, or of a script that was changed, run on a base too. */
+const SAMPLED_STATEMENTS = 12;
+
+export interface PressureResult {
+  readonly executions: number;
+  readonly hasSucceeded: boolean;
+  readonly last: ExecutionRecord;
+}
+
+export class ScriptPressure {
+  /** Whether a statement hangs or the server has died, so that only a restart helps. */
+  isBroken = false;
+  private statements = 0;
+
+  /** @param isChanged whether the script differs from that of the base */
+  constructor(
+    private readonly session: ScriptSession,
+    private readonly site: ScriptSite,
+    private readonly lineCounts: LineCounts,
+    private readonly isChanged: boolean,
+  ) {}
+
+  /** Rejects if the server cannot be reached. */
+  async apply(statement: ScriptStatement): Promise<PressureResult> {
+    const { site } = this;
+    const { climb, connection } = await this.climb(statement);
+    const last = climb.steps.at(-1) as ClimbStep;
+    const aftermath = await site.server.aftermath(connection, last);
+    const whole = withAftermath(last, aftermath);
+    const hasEvidence = judge({ ...UNATTRIBUTED, ...aftermath }).length > 0;
+    const sample = this.sampleOf(climb, statement);
+    const records = await this.completed(
+      [...climb.steps.slice(0, -1), { ...whole, ...sample }],
+      statement,
+    );
+    const pressured = climb.steps.filter(({ result }) => result !== 'reference');
+    const quotas = pressured.map(({ quotaBytes }) => quotaBytes);
+    const mayRepeat = hasEvidence && !climb.isSessionLost && aftermath.crash === undefined;
+    await this.proceed(climb, statement, whole);
+    const again = mayRepeat ? await this.locate(statement, quotas) : [];
+    const isLocated = again.some((record) => judge(record).length > 0);
+    for (const record of [...records.slice(0, -1), ...(isLocated ? again : records.slice(-1))])
+      site.report(record);
+    if (pressured.length > 0) this.statements++;
+    return { executions: pressured.length, hasSucceeded: climb.hasSucceeded, last };
+  }
+
+  /** Counts the changed lines of a statement, and gives it its steps if a base should run it too. */
+  private sampleOf(
+    { steps, hasSucceeded }: QuotaClimb,
+    { sql, isWrite }: ScriptStatement,
+  ): Pick<ExecutionRecord, 'scenario' | 'changedLines'> {
+    const { lineCounts } = this;
+    const changedLines = linesOfAny(steps);
+    lineCounts.add(changedLines);
+    const line = lineCounts.rarest(changedLines);
+    const ofScript = this.isChanged ? this.statements : Infinity;
+    const earlier = line === undefined ? ofScript : lineCounts.countOf(line);
+    // BATCH commits, so it cannot be repeated on the same tables.
+    if (!hasSucceeded || earlier > SAMPLED_STATEMENTS || beginsWith(sql, 'batch')) return {};
+    const scenario = this.scenarioOf(sql, AMPLE_QUOTA_BYTES, isWrite);
+    return { scenario, ...(changedLines && { changedLines }) };
+  }
+
+  /** @param isUndone whether it needs a transaction, which is rolled back */
+  private scenarioOf(sql: string, quotaBytes: number, isUndone: boolean): Scenario {
+    const before = this.session.history.stepsBefore(sql);
+    const past = isUndone && before.past.length === 0 ? ['BEGIN'] : before.past;
+    return { ...before, past, sql, quotaBytes, isScript: true };
+  }
+
+  /** Repeats a climb, to find the execution that has left a panic or a leak behind. */
+  private async locate(
+    statement: ScriptStatement,
+    quotas: readonly number[],
+  ): Promise<ExecutionRecord[]> {
+    const { climb } = await this.climb(statement, [...quotas, AMPLE_QUOTA_BYTES]);
+    const records = await this.completed(climb.steps, statement);
+    await this.proceed(climb, statement, climb.steps.at(-1) as ClimbStep);
+    return records;
+  }
+
+  /** @param again the quotas of a climb that is repeated, with a look after each execution */
+  private async climb(
+    statement: ScriptStatement,
+    again?: readonly number[],
+  ): Promise<{ climb: QuotaClimb; connection: string }> {
+    const { server, choices } = this.site;
+    const session = await this.session.connect();
+    const connection = session.observed.id;
+    const climb = new QuotaClimb(server, session, statement, async (record) =>
+      // Only the log has the stack of a panic, and the climb goes on after it.
+      again || record.ending === 'panicked'
+        ? withAftermath(record, await server.aftermath(connection, record))
+        : record,
+    );
+    const growthOf = (): readonly [number, number] => {
+      const lines = linesOfAny(climb.steps);
+      return lines ? GROWTH.byRarity[this.lineCounts.rarityOf(lines)] : GROWTH.usual;
+    };
+    await climb.climb(again ?? risingQuotas(choices, growthOf));
+    if (climb.isSessionLost) this.session.disconnect();
+    return { climb, connection };
+  }
+
+  private async proceed(
+    climb: QuotaClimb,
+    { sql }: ScriptStatement,
+    last: ExecutionRecord,
+  ): Promise<void> {
+    this.isBroken ||=
+      last.ending === 'hung' || climb.steps.some(({ crash }) => crash) || last.crash !== undefined;
+    if (!this.isBroken) await this.session.note(sql, climb.hasSucceeded);
+  }
+
+  /** Gives each record with a violation its plan and the steps that repeat it. */
+  private async completed(
+    steps: readonly ClimbStep[],
+    { sql, isWrite }: ScriptStatement,
+  ): Promise<ExecutionRecord[]> {
+    const isFlawed = steps.map((step) => judge(step).length > 0);
+    const brief = (step: ClimbStep): ExecutionRecord => ({
+      ...step,
+      sql: sql.slice(0, BRIEF_CHARACTERS),
+    });
+    if (!isFlawed.includes(true)) return steps.map(brief);
+    const { settings } = this.session.history.stepsBefore(sql);
+    const plan = await this.site.tables
+      .withSession(async (session) => {
+        session.expectErrors?.();
+        for (const each of settings) await session.digest(each, 'text', 0);
+        return planOf(session, sql);
+      })
+      .catch((error: unknown) => ignoreFailure(error) ?? '');
+    return steps.map(({ contentsSql: contents, ...step }, at) => {
+      if (!isFlawed[at]) return brief(step);
+      // Its script shows the right rows first, and has to undo them.
+      const isUndone = isWrite && (step.result === 'different' || contents !== undefined);
+      const scenario = {
+        ...this.scenarioOf(sql, step.quotaBytes, isUndone),
+        ...(contents && { contents }),
+      };
+      return { ...step, plan, operators: operatorsIn(plan), scenario };
+    });
+  }
+}
+
+function withAftermath(step: ClimbStep, aftermath: Aftermath): ClimbStep {
+  const record = { ...step, ...aftermath };
+  return { ...record, ending: endingByUsage(record) };
+}
