@@ -7,6 +7,8 @@ import type { OutputFlags } from '../runner/request/common-flags.ts';
 import type { OutFlags } from '../runner/request/resolve.ts';
 import type { KeptCluster, OpenCluster } from '../runner/run/open-run.ts';
 import type { RunOptions, ServerOptions } from '../runner/settings/options.ts';
+import type { Settings } from '../runner/settings/settings.ts';
+import type { WrittenPlan } from '../runner/settings/written-plan.ts';
 import type { SeedRunner } from '../runner/soak/execution/run-seed.ts';
 import type { SoakRecord } from '../runner/soak/folder/soak-record.ts';
 import type { OptionsOnServers } from '../runner/soak/generate-run.ts';
@@ -51,6 +53,12 @@ export interface ExtensionPoints {
   /** Answers questions about a `--target` that only its file, binaries or API server can answer. */
   readonly serverTargets: {
     withNodes(options: RunOptions): RunOptions;
+    /** Throws a `UsageError` for a chosen setting or fault that needs a missing PD or TiKV. */
+    rejectMissingStorage(
+      options: RunOptions,
+      chosen: Settings,
+      plan: WrittenPlan | undefined,
+    ): void;
     discoverNodes(options: RunOptions): Promise<Topology | undefined>;
     isDisposable(options: ServerOptions): boolean;
     /** Returns a function that says why a nemesis cannot run on the target, if it cannot. */

@@ -29,3 +29,16 @@ test.each([
   const { checks } = await simulate({ case: typing, seed: 1, runTime: '1h' });
   expect(checks.find(({ name }) => name === 'run.complete')?.cause).toMatch(reason);
 });
+
+test('simulate is unknown without a required situation, as a saved run is', async () => {
+  const { verdict, cause } = await simulate({
+    case: 'bank',
+    seed: 1,
+    runTime: '1s',
+    require: ['long-outage'],
+  });
+  expect([verdict, cause]).toEqual([
+    'unknown',
+    expect.stringContaining('never arose: long-outage'),
+  ]);
+});

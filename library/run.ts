@@ -1,11 +1,10 @@
 import type { Application, CaseDefinition } from '../cases/shared/case-definition.ts';
-import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { PlannedFault } from '../nemesis/faults/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { UNWATCHED } from '../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../runner/phases/run-phases-on-node.ts';
-import { checksOfWorstFailure } from '../runner/phases/worst-failure.ts';
+import { judgeRun } from '../runner/report/judge-run.ts';
 import { drain } from '../runner/run/drain.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
@@ -80,8 +79,9 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
     stopping: () => request.signal?.aborted === true,
   };
   const input = assemble(options, observer, drain, kind);
-  const { checks, hash } = await runPhasesOnNode(input);
-  const { verdict, cause } = compose(checksOfWorstFailure(checks));
+  const result = await runPhasesOnNode(input);
+  const { verdict, cause, checks } = judgeRun(result, options);
+  const { hash } = result;
   return { verdict, cause, checks, history, plan: input.plan.faults, seed: options.seed, hash };
 }
 

@@ -1,5 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { countNames } from '../counters.ts';
 import { samplesIn } from '../figures.ts';
 import { describeDowntime, describeFaultKind } from '../recovery/downtime-words.ts';
 import { countDowntime, type DowntimeCounters, downtimeIn } from '../recovery/merged-downtime.ts';
@@ -13,7 +14,7 @@ export type FaultCounters = {
   readonly withoutEffect?: number;
   /** Fault points that fired, each counted once in a run. */
   readonly pointsFired?: number;
-  /** On real servers: the faults and fault points of each nemesis that took effect. */
+  /** The faults and fault points of each nemesis that took effect. On real servers it may be 0. */
   readonly byNemesis?: Readonly<Record<string, number>>;
   /** How long each kind of fault kept clients waiting. */
   readonly downtime?: DowntimeCounters;
@@ -42,7 +43,7 @@ export const FAULTS: RunCheck<FaultCounters> = {
     count: ({ faults, effectiveFaults, downtime, nemeses = [] }) => ({
       effective: effectiveFaults.length,
       ...countOthers(faults),
-      ...(nemeses.length > 0 && { byNemesis: countByNemesis(nemeses, faults) }),
+      ...countByNemesis(nemeses, faults),
       ...(downtime && { downtime: countDowntime(downtime) }),
     }),
   }),
@@ -74,11 +75,11 @@ export const FAULTS: RunCheck<FaultCounters> = {
 function countByNemesis(
   nemeses: readonly string[],
   faults: readonly FaultRecord[],
-): Record<string, number> {
-  const acted = faults.filter(({ tookEffect }) => tookEffect);
-  return Object.fromEntries(
-    nemeses.map((name) => [name, acted.filter(({ nemesis }) => nemesis === name).length]),
-  );
+): Pick<FaultCounters, 'byNemesis'> {
+  const acted = faults.filter(({ tookEffect }) => tookEffect).map(({ nemesis }) => nemesis);
+  if (nemeses.length === 0 && acted.length === 0) return {};
+  const none = Object.fromEntries(nemeses.map((name) => [name, 0]));
+  return { byNemesis: { ...none, ...countNames(acted) } };
 }
 
 /** The faults that `effective` does not count. */

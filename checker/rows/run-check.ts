@@ -80,7 +80,7 @@ export interface RunFacts {
   readonly nemeses?: readonly string[] | undefined;
   /** Absent if the clients wait by design. */
   readonly downtime: readonly Downtime[] | undefined;
-  /** What happened to regions; absent on real servers. */
+  /** What happened to regions in the safety phase; absent on real servers. */
   readonly regions?: RegionEvents | undefined;
   /** In order of their start. */
   readonly pressure: readonly PressureRecord[];

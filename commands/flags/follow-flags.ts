@@ -3,7 +3,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { kindNamed } from '../../cases/index.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
-import { CASE_SETTINGS } from '../../runner/settings/options.ts';
+import { CASE_SETTINGS } from '../../runner/settings/case-settings.ts';
 import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
 import { adviceOn, assignmentsIn, type GivenSetting, settingOf } from './prepare-sql.ts';
 

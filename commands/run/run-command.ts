@@ -18,7 +18,6 @@ import { isCutOff, timeLimitOf } from '../../runner/run/time-limit.ts';
 import { warn } from '../../runner/run/warn.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { portable } from '../../runner/settings/project-path.ts';
-import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { addToIndex, startIndex } from '../../runner/soak/results-folder/write-index.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -46,8 +45,6 @@ export async function runCommand(
 ): Promise<number> {
   const { options: resolved, out, wallLimitMs, totalMs } = await resolve(caseName, flags);
   const options = withJobs(resolved, flags);
-  // A shrunk run, which has a plan, may fail in the checks after its workload.
-  if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
   rejectOversizedLedger(options);
   const timeLimit = totalMs === undefined ? undefined : timeLimitOf(totalMs);

@@ -9,10 +9,11 @@ import { readSweep, writeSweep } from '../../runner/report/saved-sweep.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
+import { serverOptionsOf } from '../../runner/settings/fates.ts';
 import type { ServerOptions } from '../../runner/settings/options.ts';
 import { TARGET_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { SETTINGS, setAmong } from '../../runner/settings/settings.ts';
-import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import { runNamed } from './saved-run.ts';
 

@@ -1,15 +1,19 @@
 /** Turns a case and its settings into the plan from which seeds generate their runs. */
+
 import { resolve as resolvePath } from 'node:path';
-import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
+import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { located } from '../../runner/request/locate.ts';
+import type { MergedKeys } from '../../runner/request/merge-keys.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
-import { withTopology } from '../../runner/request/resolve.ts';
+import { withNodesFor } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { DEFAULT_CASE } from '../../runner/settings/defaults.ts';
+import { without } from '../../runner/settings/fates.ts';
+import { missingTurnWarning, requiredByPlan } from '../../runner/settings/named-faults.ts';
 import {
   NONE,
   type RunOptions,
@@ -37,10 +41,7 @@ import { restrictSwarm, type SoakStart } from './restrict-swarm.ts';
 import { SOAK_DEFAULTS } from './soak-options.ts';
 
 /** What the user has written. A seed generates only the rest. */
-export interface Pinned {
-  /** A case, or all of them. */
-  readonly case: string;
-  readonly settings: Settings;
+export interface Pinned extends Pick<MergedKeys, 'case' | 'settings' | 'chosen' | 'leftOut'> {
   readonly faults: WrittenPlan | undefined;
   /** Whether a ledger keeps the load and the memory settings of its preset, as in a scenario. */
   readonly keepsPreset?: boolean;
@@ -55,22 +56,24 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
   const { case: name, faults } = pinned;
   const target = targetOf(pinned.settings);
   const settings = located({
-    ...pinned.settings,
+    ...without(pinned.settings, faults ? ['nemeses'] : []),
     ...(pinned.settings.target !== undefined && { target: absoluteName(target, resolvePath) }),
   });
   // Validate every name and file once, instead of in every worker.
   const first = name === ALL_CASES ? DEFAULT_CASE : name;
   const application = await deploymentOf(first);
-  const { options } = await loadDefinitions(
-    resolveOptions(first, settings, () => '0', application),
-  );
+  const sample = resolveOptions(first, settings, () => '0', application);
+  const named = pinned.chosen.nemeses && !faults ? sample.nemeses : [];
+  const { options } = await loadDefinitions({ ...sample, requiredNemeses: named });
   const { out: _, seed: __, required: ___, runTimeUs, excludedNemeses = [], ...given } = settings;
   const isPaced = first !== DEFAULT_CASE && !generatesLoad(name) && application === undefined;
   const keepsPreset = pinned.keepsPreset === true && name === DEFAULT_CASE && target.isSimulated;
+  const hasRealScale = !target.isSimulated && settings.scaleDenominator !== undefined;
   const pins = {
     ...(isPaced && target.isSimulated && SOAK_DEFAULTS.pacing),
-    ...pinsOfAge(name, options),
-    ...(keepsPreset && { preset: options.preset }),
+    ...pinsOfAge(options),
+    ...((keepsPreset || hasRealScale) && { preset: options.preset }),
+    ...(target.isSimulated && pinsOfNemeses(named, options)),
     ...given,
     ...(given.nemeses && excludedNemeses.length > 0 && { excludedNemeses }),
   };
@@ -92,11 +95,21 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
     ...(keepsPreset && { keepsPreset }),
     generatorVersion: GENERATOR_VERSION,
   };
+  const longest = await withNodesFor({ ...options, runTimeUs: runTime.toUs }, pinned, faults);
   const start = { ...planning, name, options };
   const swarm = faults
-    ? await withGivenFaults(generic, faults, start, chosen !== undefined)
+    ? await withGivenFaults(generic, faults, { ...start, options: longest }, chosen !== undefined)
     : await restrictSwarm(generic, start);
-  return { case: name, swarm, checkDeterminism: planning.flags.checkDeterminism === true };
+  const warning = missingTurnWarning(longest);
+  if (warning !== undefined) planning.say(warning);
+  const requiredNemeses = swarm.faults ? requiredByPlan(swarm.faults) : options.requiredNemeses;
+  return {
+    case: name,
+    swarm,
+    checkDeterminism: planning.flags.checkDeterminism === true,
+    ...(requiredNemeses?.length && { requiredNemeses }),
+    ...(pinned.leftOut.length > 0 && { leftOut: pinned.leftOut }),
+  };
 }
 
 function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm['runTime'] {
@@ -105,16 +118,16 @@ function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm[
   return place.kind === 'local' ? LOCAL_RUNS : REAL_RUNS;
 }
 
+/** With a store for each replica and no more, no peer can move, and the soak would be unknown. */
+function pinsOfNemeses(named: readonly string[], { maxReplicas }: RunOptions): Settings {
+  if (!named.includes('shuffle-region-scheduler')) return {};
+  return { tikv: (maxReplicas ?? MAX_REPLICAS) + 1 };
+}
+
 /** The size of an aged table follows from the preset's rate, so seeds must not draw another. */
-function pinsOfAge(name: string, options: RunOptions): Settings {
+function pinsOfAge(options: RunOptions): Settings {
   const { ledgerAgeUs, rows } = options.caseOverrides;
   if (!ledgerAgeUs && !rows) return {};
-  if (name === ALL_CASES) {
-    const problem = rows
-      ? '--rows: only the ledger has this option'
-      : '--ledger-age: only the ledger has an age';
-    throw new UsageError(`${problem}: use ${formatCommand('soak', ['ledger'])}`);
-  }
   rejectOversizedLedger(options);
   return { preset: options.preset };
 }
@@ -145,7 +158,7 @@ async function withGivenFaults(
       '--plan cannot be combined with --nemesis or --exclude-nemesis: remove one',
     );
   const { checkPlan } = await import('../../runner/settings/plan-file.ts');
-  const options = await withTopology(start.options);
+  const { options } = start;
   const read = (lengthUs: number) =>
     checkPlan(written, topologyFor(options), lengthUs, options.seed);
   const { toUs } = swarm.runTime;

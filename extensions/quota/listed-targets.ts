@@ -1,10 +1,10 @@
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { formatAddress, parseAddress } from '../../runner/settings/address.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { serverOptionsOf } from '../../runner/settings/fates.ts';
 import type { ServerOptions } from '../../runner/settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { setAmong, TARGET } from '../../runner/settings/settings.ts';
-import { serverOptionsOf } from '../../runner/settings/target.ts';
 import { assertOneForEach } from '../servers/observe/evidence/open-evidence.ts';
 import type { QuotaFlags } from './quota-options.ts';
 

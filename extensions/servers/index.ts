@@ -47,6 +47,8 @@ import type { RunOptions, ServerOptions } from '../../runner/settings/options.ts
 import { nemesisProblem } from './nemesis-support.ts';
 import { realTarget, withNodesOf } from './real-target.ts';
 
+export { rejectMissingStorage } from './missing-storage.ts';
+
 export function withNodes(options: RunOptions): RunOptions {
   return withNodesOf(realTarget(options), options);
 }

@@ -1,4 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import type { PlannedFault } from '../../nemesis/faults/fault.ts';
 import { FAULT_KINDS } from '../../nemesis/faults/fault-kinds.ts';
 import type { Topology } from '../../nemesis/faults/targets.ts';
@@ -32,8 +33,8 @@ export interface RealTarget extends RunTarget {
   readonly tidbVersion?: string | undefined;
   /** Absent unless they are known without a request. */
   readonly nodes?: Topology;
-  /** Whether some of those nodes do not exist, so that a run leaves out their faults. */
-  readonly lacksNodes?: boolean;
+  /** Whether it is a local TiDB that runs without PD and TiKV. */
+  readonly hasEmbeddedStore?: boolean;
   discoverNodes?(): Promise<Topology>;
   /** Why a fault cannot be injected, if it cannot. Absent: only the open servers can tell. */
   problemWith?(fault: PlannedFault): string | undefined;
@@ -113,7 +114,8 @@ function started(target: RunTarget, file: ClusterFile): RealTarget {
 
 function local(target: RunTarget, options: ServerOptions): RealTarget {
   rejectWindows();
-  const { fileText, notices, nodes, lacksNodes, startAdvice, tidbVersion } = localCluster(options);
+  const { fileText, notices, nodes, hasEmbeddedStore, startAdvice, tidbVersion } =
+    localCluster(options);
   const file = readClusterFile(FILES.servers, fileText);
   const servers = started(target, file);
   return {
@@ -121,10 +123,11 @@ function local(target: RunTarget, options: ServerOptions): RealTarget {
     fileText,
     tidbVersion,
     nodes,
-    ...(lacksNodes && {
-      lacksNodes,
-      problemWith: (fault) => problemOnUnistore(fault) ?? servers.problemWith?.(fault),
-    }),
+    hasEmbeddedStore,
+    ...(hasEmbeddedStore &&
+      capabilitiesOf(options.case ?? '').verifiesTransfers && {
+        problemWith: (fault) => problemOnUnistore(fault) ?? servers.problemWith?.(fault),
+      }),
     open(opening) {
       for (const notice of notices) opening.say(notice);
       const advised = { ...opening, startAdvice };
@@ -158,8 +161,7 @@ function onKubernetes(target: RunTarget, address: ClusterAddress): RealTarget {
 }
 
 /** Unistore keeps its locks in memory, so after a kill the ledger would fail for a test store. */
-function problemOnUnistore({ fault, target }: PlannedFault): string | undefined {
-  if (target !== 'tidb-0') return 'without PD and TiKV there is only one TiDB';
+function problemOnUnistore({ fault }: PlannedFault): string | undefined {
   const isDown = FAULT_KINDS[fault].impact === 'down';
   return isDown ? 'unistore can lose part of a transaction when it stops' : undefined;
 }

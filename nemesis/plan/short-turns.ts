@@ -1,4 +1,4 @@
-/** On real servers runs are short, and one turn of five minutes could take all their time. */
+/** In a short run, one turn of five minutes could take all the time, and leave none to the others. */
 
 import type { FaultOfRound, Nemesis } from '../nemesis.ts';
 import { type FaultPlan, initialDelayUs, makePlan, type PlanRequest } from './plan.ts';

@@ -85,6 +85,8 @@ export interface RunSummary extends FailureAdvice {
   readonly dimensions?: Readonly<Record<string, number>>;
   /** Likely mistakes of a user's case, such as reading a column that a row lacks. */
   readonly caseWarnings?: readonly string[];
+  /** The keys at the top of the configuration that do not apply to this run. */
+  readonly leftOut?: readonly string[];
   /** The causes of its errors; absent for an application. */
   readonly errors?: ErrorSummary;
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */

@@ -43,21 +43,10 @@ export function provocationAsFlags({ case: name, ...flags }: Provocation): strin
 }
 
 /** The name of a situation, what it is, and the settings that make it arise. */
-function describeSituation(
-  name: SituationName,
-  format: (provoke: Provocation) => string = provocationAsFlags,
-): string {
+function describeSituation(name: SituationName): string {
   const { text, provoke }: SituationDeclaration = SITUATIONS[name];
-  return provoke ? `${name} (${text}), which needs ${format(provoke)}` : `${name} (${text})`;
-}
-
-/** Why a result is unknown whose required situations did not all arise. */
-export function describeMissing(
-  missing: readonly SituationName[],
-  format?: (provoke: Provocation) => string,
-): string {
-  const each = missing.map((name) => describeSituation(name, format));
-  return `required, but never arose: ${each.join('; ')}`;
+  const needs = provoke ? `, which needs ${provocationAsFlags(provoke)}` : '';
+  return `${name} (${text})${needs}`;
 }
 
 /** Further situations are only counted, and are named in the details. */

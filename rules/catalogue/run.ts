@@ -10,7 +10,7 @@ export const RUN_RULES = declareRules(
       subject: 'phases',
     },
     'run.required': {
-      text: 'every situation that the run requires has arisen',
+      text: 'every required situation has arisen, and every named nemesis has acted',
       unit: 'situation',
       subject: 'phases',
     },

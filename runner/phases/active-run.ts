@@ -23,6 +23,7 @@ import { RecoveryWatch } from './recovery-watch.ts';
 import type { RunChecker } from './run-checker.ts';
 import { changerOf, withSchemaFaults } from './schema-faults.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
+import { WorkloadEvents } from './workload-events.ts';
 
 /** Virtual time between two progress polls. Polling does not affect the trace. */
 const STEP_US = SECOND_US / 10;
@@ -61,6 +62,7 @@ export class ActiveRun {
   private readonly live: LiveChecks;
   private readonly changer: SchemaChanger | undefined;
   readonly probe: ProgressProbe | undefined;
+  readonly regionEvents: WorkloadEvents;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
   private readonly liveness = new LivenessClock();
@@ -87,6 +89,7 @@ export class ActiveRun {
     this.checker = input.target.checker(input, this.changer?.log);
     this.probe = this.checker.quorum && new ProgressProbe(input.cluster, this.checker.quorum);
     this.live = new LiveChecks(this.checker);
+    this.regionEvents = new WorkloadEvents(input.target);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
   }
@@ -106,6 +109,7 @@ export class ActiveRun {
       endedEarly: this.earlyEnd,
       unusedUs: this.unusedUs,
       ...ofTarget,
+      regionEvents: this.regionEvents.soFar(),
       waits: this.waits,
       recovery: this.checker.recovery?.periods.judged,
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
@@ -141,6 +145,7 @@ export class ActiveRun {
   startFaults(): { readonly injector: Injector; readonly deadline: Deadline } {
     const { cluster, plan, runTimeUs, reports, observer, case: workload } = this.input;
     const startUs = cluster.nowUs();
+    this.regionEvents.start();
     this.changer?.start();
     const injector = new Injector(withSchemaFaults(this.input, this.changer), plan, startUs);
     this.injector = injector;

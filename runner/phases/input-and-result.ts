@@ -13,6 +13,7 @@ import type { ContractSummary } from '../../checker/quota/run-contract.ts';
 import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
 import type { CatalogueChecks } from '../../checker/rows/catalogue-checks.ts';
+import type { RegionEvents } from '../../checker/rows/run-check.ts';
 import type { MemoryUsage } from '../../cluster/checks/memory/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
@@ -106,6 +107,8 @@ export interface SchemaAccess {
 export interface ServersOutcome {
   readonly summary: ServersSummary;
   readonly cluster?: RealClusterReport | undefined;
+  /** Why faults of a given plan could not be injected, one line for each reason. */
+  readonly omitted?: readonly string[];
 }
 
 /** Receives the events of a run. An observer that throws ends the run. */
@@ -205,6 +208,8 @@ export interface PhasesResult {
   readonly errors?: ErrorSummary | undefined;
   /** Absent on real servers. */
   readonly counters?: ClusterCounters;
+  /** Those of the safety phase; absent on real servers. */
+  readonly regionEvents?: RegionEvents | undefined;
   readonly memory?: MemoryUsage;
   /** The leader history, if a region or PD invariant was violated. */
   readonly scene?: Scene | undefined;

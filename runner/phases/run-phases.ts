@@ -46,6 +46,7 @@ async function executePhases(run: ActiveRun): Promise<PhaseEnding> {
 
   const { injector, deadline } = run.startFaults();
   const safety = await run.phase('safety', runTimeUs, () => workload.run(context, deadline));
+  run.regionEvents.end();
   run.checker.recovery?.endSafety(run.earlyEnd === undefined);
   if (safety.why !== undefined) return safety;
   run.unusedUs = Math.max(0, deadline.atUs - input.cluster.nowUs());

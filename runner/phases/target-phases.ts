@@ -1,5 +1,6 @@
 import type { Case, CaseContext } from '../../cases/shared/case.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
+import type { RegionEvents } from '../../checker/rows/run-check.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
@@ -11,6 +12,8 @@ export interface TargetPhases {
   checker(input: PhasesInput, schemaLog: SchemaLog | undefined): RunChecker;
   /** Prepares the loaded tables, as the last step of the setup phase. */
   afterSetup(ctx: CaseContext, workload: Case): Promise<void>;
+  /** What has happened to regions since the cluster started; undefined if that is not visible. */
+  regionEvents(): RegionEvents | undefined;
   /** Called whenever time has advanced. Throws if an invariant is violated. */
   afterStep(): void;
   /** Why the run cannot go on, if it cannot. Clients that fail from then on prove nothing. */

@@ -1,20 +1,15 @@
 import { capabilitiesOf } from '../../cases/index.ts';
-import { checkRule } from '../../checker/check.ts';
-import type { CheckResult } from '../../checker/checker.ts';
-import type { Counters } from '../../checker/counters.ts';
 import { downtimeOf } from '../../checker/recovery/downtime.ts';
 import { LONGEST_THINK_US } from '../../checker/recovery/periods.ts';
-import type { RegionEvents, RunFacts } from '../../checker/rows/run-check.ts';
+import type { RunFacts } from '../../checker/rows/run-check.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { ResultCounters } from '../../reports/model/result-counters.ts';
-import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { withVerdictCounts } from '../../reports/summary/result-counters.ts';
-import { countSituations, describeMissing } from '../../reports/summary/situations.ts';
-import type { SituationName } from '../../rules/situations.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { composeMeasurements } from '../store/measurements.ts';
+import { checkRequired } from './check-required.ts';
 import { usageOf } from './compose-memory.ts';
 
 /** Asks each check for its counters. One that throws becomes unknown. */
@@ -23,28 +18,8 @@ export function composeCounters(
   options: RunOptions,
 ): Pick<PhasesResult, 'checks'> & { readonly counters: ResultCounters } {
   const { counters, checks } = result.catalogue.count(factsOf(result, options), result.checks);
-  const all = options.required?.length
-    ? [...checks, checkRequired(options.required, counters, checks)]
-    : checks;
+  const all = [...checks, ...checkRequired(options, { ...result, checks }, counters)];
   return { checks: all, counters: withVerdictCounts(counters, all) };
-}
-
-export function checkRequired(
-  required: readonly SituationName[],
-  counters: Counters,
-  checks: readonly CheckResult[],
-): CheckResult {
-  const namesOf = (some: readonly CheckResult[]): string[] => some.map(({ name }) => name);
-  const counts = countSituations({
-    counters,
-    exercised: namesOf(checks.filter(({ examined }) => examined > 0)),
-    unexercised: namesOf(checks.filter(isNotExercised)),
-  });
-  return checkRule('run.required', (collector) => {
-    const missing = required.filter((name) => !counts[name]);
-    if (missing.length > 0) collector.inconclusive(describeMissing(missing));
-    return required.length;
-  });
 }
 
 function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
@@ -63,7 +38,7 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
         ? options.nemeses.filter(findNemesis)
         : undefined,
     downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
-    regions: result.counters && regionEventsOf(result.counters),
+    regions: result.regionEvents,
     pressure,
     mechanisms: result.mechanisms,
     checks: result.checks,
@@ -76,15 +51,6 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
       verificationUsage: pressure.filter(({ isVerification }) => isVerification).map(usageOf),
     }),
   };
-}
-
-function regionEventsOf({
-  leaderTransfers,
-  elections,
-  splits,
-  merges,
-}: RegionEvents): RegionEvents {
-  return { leaderTransfers, elections, splits, merges };
 }
 
 /** Long pauses, heavy queries and an application's own retries would pass for downtime. */

@@ -2,14 +2,11 @@ import { resolve } from 'node:path';
 import { quoted } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
-import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
-import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
 import { briefFinding } from '../../checker/contract/finding.ts';
-import { markKnownDefects } from '../../checker/contract/known-defects.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
-import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type {
   KeyOperation,
   NextCommand,
@@ -21,7 +18,6 @@ import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { skippedCases } from '../../reports/summary/rule-counts.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
-import { checksOfWorstFailure } from '../phases/worst-failure.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { withEnd } from '../settings/run-length.ts';
@@ -36,7 +32,6 @@ import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import { coverageOf } from '../store/json-fields.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeBase } from './compose-base.ts';
-import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { fromReachedAge } from './compose-ledger.ts';
@@ -51,17 +46,11 @@ import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { folderCommands, replayPartsOf } from './compose-repetition.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
-import { withoutLesserFindings } from './lesser-findings.ts';
+import { type JudgedRun, judgeRun } from './judge-run.ts';
 import { loggedMemoryEvents } from './logged-memory-events.ts';
 import { markPanics } from './mark-panics.ts';
 import type { ReportInput } from './report-input.ts';
 import { sampleLogs } from './sample-logs.ts';
-
-interface Ranking {
-  readonly findings: readonly ContractFinding[];
-  /** The checks that may give the headline. */
-  readonly contenders: readonly CheckResult[];
-}
 
 /** Where a command works, by the paths in it. */
 function scopeOf(command: string): string {
@@ -91,11 +80,11 @@ const KEY_OPERATIONS = 20;
 
 /** Builds the report that every output format is rendered from. */
 export async function composeReport(run: ReportInput): Promise<RunReport> {
-  const { counters, checks } = composeCounters(run.result, run.options);
+  const judged = judgeRun(run.result, run.options);
+  const { checks, findings, contenders } = judged;
   const input = { ...run, result: { ...run.result, checks } };
   const { options, result, versions, paths } = input;
   const target = targetOf(options);
-  const { findings, contenders } = composeRanking(result, target);
   const deciding = decidingCheck(contenders);
   const operations = await keyOperations(input, deciding);
   const violation = firstViolation(input, deciding, operations);
@@ -120,7 +109,7 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     command: replay,
   };
   return markPanics({
-    summary: summarize(input, { findings, contenders }, headline, counters),
+    summary: summarize(input, judged, headline),
     configuration: configuration(input),
     versions,
     nodes: result.nodes,
@@ -170,12 +159,10 @@ function sequenceOf(
 
 function summarize(
   input: ReportInput,
-  { findings, contenders }: Ranking,
+  { verdict, cause, check, findings, counters }: JudgedRun,
   headline: RunReport['headline'],
-  counters: ResultCounters,
 ): RunSummary {
   const { options, result, paths } = input;
-  const { verdict, cause, check } = compose(contenders);
   const seededDefects = options.bugs.map(withEffect);
   const coverage = coverageOf(counters);
   const checks = result.checks.map((one) => withSpillBlamed(one, result.memory));
@@ -227,6 +214,7 @@ function summarize(
     ...(result.recovery?.length && { recovery: result.recovery }),
     ...(result.errors && { errors: result.errors }),
     ...(input.case.warnings?.size && { caseWarnings: [...input.case.warnings] }),
+    ...(options.leftOut && { leftOut: options.leftOut }),
     ...(dimensions && { dimensions }),
     ...(sqlCombinations && { sqlCombinations }),
     ...(result.contract && { findings: findings.map(briefFinding) }),
@@ -317,15 +305,4 @@ function composeGaps(result: PhasesResult, target: RunTarget): string[] {
 /** Only the history is left of a simulation whose process has died. */
 function hasLostTrace({ hash }: PhasesResult, target: RunTarget): boolean {
   return target.isSimulated && hash === '';
-}
-
-function composeRanking(result: PhasesResult, target: RunTarget): Ranking {
-  const { contract, checks, memory } = result;
-  const found = contract?.findings ?? [];
-  // The simulation has no known defects of TiDB.
-  const findings = target.isSimulated ? found : markKnownDefects(found);
-  const candidates = target.isSimulated
-    ? checks.map((check) => withSpillBlamed(check, memory))
-    : withoutLesserFindings(checks, findings);
-  return { findings, contenders: checksOfWorstFailure(candidates) };
 }

@@ -3,36 +3,31 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
+import { ALL_CASES } from '../../cases/index.ts';
 import { loadExtension } from '../../extensions.ts';
-import { deploymentOf, type Given } from '../run/load-definitions.ts';
-import { combinationsOf, selectScenarios } from '../scenarios/combinations.ts';
+import { findNemesis } from '../../nemesis/index.ts';
+import type { Given } from '../run/load-definitions.ts';
+import { combinationsOf, selectScenarios, writtenKeys } from '../scenarios/combinations.ts';
 import type { FileSettings, RunKeys, Scenario } from '../scenarios/scenario.ts';
 import { isCodeFile } from '../settings/case-name.ts';
-import { DEFAULT_CASE, DEFAULTS } from '../settings/defaults.ts';
-import {
-  type RunOptions,
-  rejectForeignSettings,
-  resolveOptions,
-  settingsFor,
-  takesFaultsOf,
-  topologyFor,
-  without,
-} from '../settings/options.ts';
+import { DEFAULTS } from '../settings/defaults.ts';
+import { requiredByPlan } from '../settings/named-faults.ts';
+import { type RunOptions, resolveOptions, topologyFor } from '../settings/options.ts';
 import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
 import { namedScenario } from '../settings/replay-command.ts';
-import { SETTINGS, type SettingName, setAmong } from '../settings/settings.ts';
+import { rejectLateDefects } from '../settings/seeded-defects.ts';
 import { assertCounts, targetOf } from '../settings/target.ts';
 import type { WrittenPlan } from '../settings/written-plan.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import type { RunCommandFlags } from './common-flags.ts';
 import { configFileOf } from './config-file.ts';
-import { locate, located } from './locate.ts';
+import { inScenario } from './in-scenario.ts';
+import { located } from './locate.ts';
+import { type KeySources, type MergedKeys, mergeKeys } from './merge-keys.ts';
 import type { Texts } from './parse-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
 import { withLength } from './run-length-flags.ts';
-import { inScenario, keysOfCombination } from './scenario-keys.ts';
 
 export interface Resolved {
   readonly options: RunOptions;
@@ -50,37 +45,38 @@ export async function resolve(
   definition?: Given['definition'],
 ): Promise<Resolved> {
   const file = await readConfig(flags.config);
-  if (flags.scenario === undefined) return resolveWith(file, caseName, flags, definition);
+  const given = {
+    ...(caseName !== undefined && { case: caseName }),
+    settings: parseSettings(flags),
+  };
+  const sources = { file, fileName: configFileOf(flags.config), top: file, given, definition };
+  if (flags.scenario === undefined) return resolveWith(sources, flags, drawSeed());
   const [scenario, another] = selectScenarios(file, flags.scenario);
   if (scenario === undefined || another !== undefined) {
     const soak = formatCommand('soak', [], { scenario: flags.scenario });
     throw new UsageError(`--scenario: a run has one scenario: for several, use ${soak}`);
   }
-  const given = {
-    ...(caseName !== undefined && { case: caseName }),
-    settings: parseSettings(flags),
-  };
-  return inScenario(scenario, given.settings, () => resolveScenario(scenario, file, given, flags));
+  return inScenario(scenario, given.settings, () => resolveScenario(scenario, sources, flags));
 }
 
 /** The seed chooses the combination, unless flags give the values of the matrix. */
 async function resolveScenario(
   scenario: Scenario,
-  file: FileSettings,
-  given: RunKeys,
+  ofCommand: KeySources,
   flags: RunCommandFlags,
 ): Promise<Resolved> {
+  const { file, given } = ofCommand;
   const drawn = given.settings.seed ?? scenario.settings.seed ?? file.settings.seed ?? drawSeed();
   const all = combinationsOf(scenario, given);
-  const combination = all[Number(BigInt(drawn) % BigInt(all.length))] ?? scenario;
-  const keys = await keysOfCombination(scenario, combination, file, given);
-  const seeded = { ...keys, settings: { ...keys.settings, seed: keys.settings.seed ?? drawn } };
-  const resolved = await resolveWith(seeded, keys.case, flags);
+  const keys = all[Number(BigInt(drawn) % BigInt(all.length))] ?? scenario;
+  const sources = { ...ofCommand, top: writtenKeys(file), scenario: { whole: scenario, keys } };
+  const resolved = await resolveWith(sources, flags, drawn);
   // Only these can be given again by the name of the scenario and some flags.
   if (given.case !== undefined || flags.plan !== undefined || scenario.matrix.length > 0)
     return resolved;
   // The scenario may be valid only with the flags.
-  const alone = await resolveWith(seeded, keys.case, {}).catch(() => undefined);
+  const unflagged = { ...sources, given: { settings: {} } };
+  const alone = await resolveWith(unflagged, {}, drawn).catch(() => undefined);
   if (alone === undefined) return resolved;
   const named = namedScenario(scenario.name, flags.config, alone.options);
   return { ...resolved, options: { ...resolved.options, scenario: named } };
@@ -90,50 +86,43 @@ function drawSeed(): string {
   return randomBytes(8).readBigUInt64LE().toString();
 }
 
+/** @param seed the seed if none is set */
 async function resolveWith(
-  file: RunKeys,
-  caseName: string | undefined,
+  sources: KeySources,
   flags: RunCommandFlags,
-  definition?: Given['definition'],
+  seed: string,
 ): Promise<Resolved> {
-  const given = parseSettings(flags);
-  const target = targetOf({ ...file.settings, ...given });
-  const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
-  if (named === ALL_CASES) {
+  const { settings: given } = sources.given;
+  const merged = await mergeKeys(sources);
+  if (merged.case === ALL_CASES) {
     const soak = formatCommand('soak', [], { scenario: flags.scenario, seeds: given.seed ?? 1 });
     throw new UsageError(
       `only a soak generates the runs of all cases: name a case, or use ${soak}`,
     );
   }
-  rejectForeignSettings(named, given);
-  // Settings of another case do not concern this one.
-  const isSameCase = file.case === undefined || locate(file.case) === named;
-  if (isSameCase) {
-    const place = configFileOf(flags.config);
-    const placed = (name: SettingName, message: string) =>
-      `${place}: ${SETTINGS[name].key.join('.')}: ${message}`;
-    rejectForeignSettings(named, file.settings, placed);
-  }
-  const application = await deploymentOf(named, definition);
-  // The hour of node kills that suits the ledger would test little of an application.
-  const isForeignFile = application !== undefined && !isSameCase;
-  // Nor would it leave the case `memory` much time on a real server.
-  const isOwnFault = capabilitiesOf(named).searchesMemory === true && !isSameCase;
-  const inFile = isForeignFile
-    ? setAmong(['out'], file.settings)
-    : without(file.settings, isOwnFault ? ['nemeses', 'preset'] : []);
-  const settings = located({ ...settingsFor(target, inFile), ...given });
-  const resolved = resolveOptions(named, settings, drawSeed, application);
+  const settings = located(merged.settings);
+  const resolved = resolveOptions(merged.case, settings, () => seed, merged.application);
   const limited = withLength(resolved, flags, given.runTimeUs);
-  const options = await withTopology(limited.options);
-  assertCounts(given, options.topology);
+  const written = await planOf(flags, merged);
+  const onNodes = await withNodesFor(limited.options, merged, written);
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
-  const takesPlan = !isForeignFile && !isOwnFault && takesFaultsOf(target, file.settings);
-  const written = await planOf(flags, takesPlan ? file : undefined);
-  if (written === undefined) return { ...limited, options, out };
+  const { leftOut, chosen } = merged;
+  const options = { ...onNodes, ...(leftOut.length > 0 && { leftOut }) };
+  if (written === undefined) {
+    // A shrunk run, which has a plan, may fail in the checks after its workload.
+    rejectLateDefects(options.bugs, options.runTimeUs);
+    return { ...limited, options: requiring(options, chosen.nemeses ? options.nemeses : []), out };
+  }
   const { checkPlan } = await import('../settings/plan-file.ts');
-  const { plan } = checkPlan(written, topologyFor(options), options.runTimeUs, options.seed);
-  return { ...limited, options: { ...options, plan }, out };
+  const { plan, steps } = checkPlan(written, topologyFor(options), options.runTimeUs, options.seed);
+  // Beside a plan, a nemesis of the command line acts only through the faults that bear its name.
+  const flagged = given.nemeses?.filter(findNemesis) ?? [];
+  const required = [...new Set([...requiredByPlan(steps), ...flagged])];
+  return { ...limited, options: requiring({ ...options, plan }, required), out };
+}
+
+function requiring(options: RunOptions, requiredNemeses: readonly string[]): RunOptions {
+  return requiredNemeses.length === 0 ? options : { ...options, requiredNemeses };
 }
 
 /** The plan of `--plan`, or else that of the configuration, unless `--nemesis` replaces it. */
@@ -173,8 +162,19 @@ export function folderAt(flag: string, path: string): string {
   throw new UsageError(`${flag}: ${found} is a file, expected a folder`);
 }
 
-/** The nodes that a plan can aim at, where a file says which servers there are. */
-export async function withTopology(options: RunOptions): Promise<RunOptions> {
+/**
+ * Adds the nodes that a plan can aim at, where a file says which servers there are. Throws a
+ * `UsageError` if the user has asked for other nodes.
+ */
+export async function withNodesFor(
+  options: RunOptions,
+  { chosen }: Pick<MergedKeys, 'chosen'>,
+  plan: WrittenPlan | undefined,
+): Promise<RunOptions> {
   if (targetOf(options).faults !== 'external') return options;
-  return (await loadExtension('serverTargets')).withNodes(options);
+  const servers = await loadExtension('serverTargets');
+  servers.rejectMissingStorage(options, chosen, plan);
+  const onNodes = servers.withNodes(options);
+  if (targetOf(options).topology === 'file') assertCounts(chosen, onNodes.topology);
+  return onNodes;
 }

@@ -52,7 +52,10 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
   }
   const loaded: Nemesis[] = [];
   for (const each of nemeses) loaded.push(await nemesisOf(each));
-  return { options: { ...options, plan: planOf(options, loaded) }, kind };
+  // The name of such a nemesis is known only now. A soak requires it of its seeds together.
+  const isRequired = options.requiredNemeses !== undefined || given.nemeses !== undefined;
+  const required = isRequired && { requiredNemeses: loaded.map(({ name }) => name) };
+  return { options: { ...options, ...required, plan: planOf(options, loaded) }, kind };
 }
 
 /** Real servers read their scripts themselves, which are too many to be saved with a run. */

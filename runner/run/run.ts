@@ -17,6 +17,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { withExistingPage } from '../report/render.ts';
+import { missingTurnWarning } from '../settings/named-faults.ts';
 import { targetOf } from '../settings/target.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { drain } from './drain.ts';
@@ -34,6 +35,8 @@ export async function run(request: NodeRunRequest): Promise<RunReport> {
   const startedMs = performance.now();
   rejectOversizedLedger(request.options);
   const loaded = await loadDefinitions(request.options, request.given);
+  const warning = missingTurnWarning(loaded.options);
+  if (warning !== undefined) request.progress.say(warning);
   const writer = new RunWriter(request, loaded.options, startedMs);
   try {
     // The options become a cluster, a workload and a plan of faults.

@@ -37,7 +37,7 @@ import { checksIn, isRuleId, RULES } from '../../rules/catalogue/index.ts';
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { caseFor } from '../phases/case-for.ts';
-import { checkRequired } from '../report/compose-counters.ts';
+import { checkRequired } from '../report/check-required.ts';
 import { resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { drain } from './drain.ts';
@@ -109,7 +109,11 @@ function resultsOutsideRuns(): CheckResult[] {
     ...sweep.checks,
     contract.uptimeResult({ servers: 1 }),
     contract.alarmResult(1),
-    checkRequired(['spill'], {}, []),
+    ...checkRequired(
+      resolveOptions('bank', { required: ['spill'] }, () => '1'),
+      { checks: [], faults: [] },
+      {},
+    ),
   ];
 }
 

@@ -17,12 +17,12 @@ import {
   type PlanRequest,
   PlanTooLarge,
 } from '../../nemesis/plan/plan.ts';
+import { planWithAllTurns } from '../../nemesis/plan/short-turns.ts';
 import { expand, Repeater } from '../../nemesis/plan/templates.ts';
 import { aimsAtWork } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
 import { isOpenEnded } from './run-length.ts';
-import { targetOf } from './target.ts';
 
 /**
  * The plan that was given, or else the one generated from the nemeses, the topology and the seed.
@@ -33,7 +33,7 @@ export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options
   if (options.plan !== undefined) return options.plan;
   if (isOpenEnded(options)) return { faults: [] };
   try {
-    return targetOf(options).planOf(requestOf(options, nemeses));
+    return planWithAllTurns(requestOf(options, nemeses));
   } catch (error) {
     if (!(error instanceof PlanTooLarge)) throw error;
     throw new UsageError(

@@ -2,13 +2,9 @@ import { formatFlags } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import {
-  CASES,
-  type CaseRequest,
   capabilitiesOf,
-  kindNamed,
   LEDGER_PRESETS,
   type LedgerPreset,
-  OPTIONS_OF_DEFINED,
   PRESET_SCALES,
 } from '../../cases/index.ts';
 import { STALENESS_SECONDS } from '../../cases/ledger/ledger-sql.ts';
@@ -27,49 +23,22 @@ import {
 import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { FaultPlan, NemesisMode } from '../../nemesis/plan/plan.ts';
 import type { SituationName } from '../../rules/situations.ts';
-import { isCodeFile, isForeign } from './case-name.ts';
+import { isCodeFile } from './case-name.ts';
+import { type CASE_SETTINGS, settingsOfCase } from './case-settings.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
 import { changesSchema } from './dimensions.ts';
+import { rejectUnsupported } from './fates.ts';
 import { sizesOfRows } from './production-sizes.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
   COMMIT_SETTINGS,
-  EVIDENCE_SETTINGS,
+  type EVIDENCE_SETTINGS,
   MEMORY_SETTINGS,
-  NODE_COUNTS,
 } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
-import { oneNamed, unknownName } from './suggest.ts';
-import { type RunTarget, rejectUnsupported, targetOf } from './target.ts';
-
-/** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
-export const CASE_SETTINGS = [
-  'rows',
-  'accounts',
-  'ledgerAgeUs',
-  'concurrency',
-  'intervalUs',
-  'onCancel',
-  'txnMode',
-  'txnStyles',
-  'tableFeatures',
-  'primaryKey',
-  'verifyFrom',
-  'memoryMix',
-  'quotaProbe',
-  'serverLimitProbe',
-  'search',
-  'scripts',
-  'isolation',
-  'readLock',
-  'followerRead',
-  'keyCount',
-  'maxTxnLength',
-  'maxWritesPerKey',
-  'transfersPerSecond',
-  'thinkUs',
-] as const satisfies readonly (keyof CaseRequest['caseOverrides'])[];
+import { oneNamed } from './suggest.ts';
+import { type RunTarget, targetOf } from './target.ts';
 
 /** Options of a case that were set explicitly; absent ones come from the preset. Times in µs. */
 export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
@@ -134,6 +103,10 @@ export interface RunOptions extends NamedEvidence {
   readonly expectedFindings?: readonly string[];
   /** Situations without which the run is unknown. */
   readonly required?: readonly SituationName[];
+  /** The nemeses that the user has named. The run is unknown unless each of them acts. */
+  readonly requiredNemeses?: readonly string[];
+  /** The keys at the top of the configuration that do not apply to this run. */
+  readonly leftOut?: readonly string[];
   /** The nodes of a target; absent: those of the simulated cluster. */
   readonly topology?: Topology;
   /** The processes of an application; absent for any other case. */
@@ -190,6 +163,7 @@ export function resolveOptions(
   const target = targetOf(settings);
   const merged = {
     ...defaultsFor({ case: caseName, target: settings.target, application }),
+    ...presetOfScale(settings, target),
     ...settings,
   };
   if (application !== undefined) rejectForApplication(settings, application);
@@ -205,12 +179,6 @@ export function resolveOptions(
     (name) => !excludedNemeses.includes(name),
   );
   const bugs = listed('bugs', merged.bugs);
-  if (target.faults === 'none' && nemeses.length > 0) {
-    throw new UsageError(
-      `--nemesis=${nemeses.join()}: Wavetank cannot inject faults into servers that it did not start: ` +
-        'leave it out, or start the servers with --target=local or --target=processes:<file>',
-    );
-  }
   const ours = nemeses.filter((name) => !isCodeFile(name));
   for (const name of ours) oneNamed('nemesis', name, NEMESIS_NAMES);
   for (const name of ours) requireTargets(name, merged.pd, application);
@@ -249,6 +217,16 @@ export function resolveOptions(
     ...setAmong(target.savedSettings, settings),
     ...(application && { application }),
   };
+}
+
+/** On real servers a scale divides nothing but the load of the preset `oom`. */
+function presetOfScale(
+  { scaleDenominator = 1, preset }: Settings,
+  target: RunTarget,
+): { readonly preset?: LedgerPreset } {
+  if (target.isSimulated || scaleDenominator === 1) return {};
+  if (preset !== 'hot') return { preset: 'oom' };
+  throw new UsageError('--scale: on real servers the preset hot has no scale: use --preset=oom');
 }
 
 /** An explicit scale replaces the measurement of the cluster, even if it is the preset's own. */
@@ -338,9 +316,6 @@ function rejectForApplication(settings: Settings, { database }: Deployment): voi
   if (!targetOf(settings).isSimulated) {
     throw new UsageError('an application runs only on the simulated cluster: leave out --target');
   }
-  const name = CASE_SETTINGS.find((each) => each !== 'concurrency' && settings[each] !== undefined);
-  if (name === undefined) return;
-  throw new UsageError(`--${SETTINGS[name].flag}: an application does not have this option`);
 }
 
 /** The names in a list; `none` alone means an empty list. */
@@ -358,54 +333,6 @@ export function topologyFor(options: RunOptions): Topology {
   if (targetOf(options).topology === 'api') return ANY_SIZE;
   const instances = application && { instances: instanceNames(application.instances) };
   return { ...topologyOf({ tidb, tikv, pd }), ...instances };
-}
-
-/** Names of the options that a case takes. Throws a `UsageError` for a case that does not exist. */
-export function settingsOfCase(name: string): (keyof CaseOverrides)[] {
-  const takes = isForeign(name) ? OPTIONS_OF_DEFINED : kindNamed(name)?.takes;
-  if (takes === undefined) throw unknownName('case', name, Object.keys(CASES));
-  return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
-}
-
-/** The settings of a file that apply to a target: it may have been written for another. */
-export function settingsFor(target: RunTarget, file: Settings): Settings {
-  const { name, refusedSettings, ownSizes, topology } = target;
-  const isForIt = file.target === name;
-  const hasOwnSizes = isForIt || (file.target === undefined && topology === 'flags');
-  return without(file, [
-    ...refusedSettings,
-    ...(topology === 'flags' ? [] : NODE_COUNTS),
-    ...(hasOwnSizes ? [] : ownSizes),
-    ...(isForIt || file.target === undefined ? [] : EVIDENCE_SETTINGS),
-    ...(takesFaultsOf(target, file) ? [] : ['nemeses', 'nemesisMode']),
-  ]);
-}
-
-/** An existing cluster gets only the faults that were configured for it. */
-export function takesFaultsOf({ name, faults }: RunTarget, file: Settings): boolean {
-  return faults !== 'none' && (faults !== 'on request' || file.target === name);
-}
-
-export function without(settings: Settings, names: readonly string[]): Settings {
-  return Object.fromEntries(Object.entries(settings).filter(([name]) => !names.includes(name)));
-}
-
-/**
- * Throws a `UsageError` for a setting that only other cases have, which would have no effect.
- *
- * @param locate prefixes the message with where the setting was made
- */
-export function rejectForeignSettings(
-  caseName: string,
-  given: Settings,
-  locate = (name: SettingName, message: string) => `--${SETTINGS[name].flag}: ${message}`,
-): void {
-  const takes = settingsOfCase(caseName);
-  const unsupported = CASE_SETTINGS.find(
-    (name) => given[name] !== undefined && !takes.includes(name),
-  );
-  if (unsupported === undefined) return;
-  throw new UsageError(locate(unsupported, `the case ${caseName} does not have this option`));
 }
 
 /** The system variable of each setting; `tmp-storage-quota` is in TiDB's configuration file. */

@@ -26,6 +26,8 @@ export function replayCommand(given: RunOptions, planFile: string): string {
   const { stopAtUs, plan, jobs } = options;
   return formatCommand('run', [options.case], {
     ...settings,
+    // Beside a plan, each named nemesis would have to act, also one that shrinking has removed.
+    ...(plan && { nemesis: undefined }),
     'stop-at': stopAtUs === undefined ? undefined : { us: stopAtUs },
     jobs: jobs?.toString(),
     plan: plan === undefined ? undefined : portablePath(planFile),
@@ -92,9 +94,10 @@ export function shownSettings(options: RunOptions) {
     ...background,
     profile: options[versionOption],
   };
+  const hasStores = options.topology?.nodes.some(({ kind }) => kind === 'tikv') ?? true;
   const hidden: readonly string[] = [
     ...refusedSettings,
-    ...(topology === 'flags' ? [] : NODE_COUNTS),
+    ...(topology === 'flags' && hasStores ? [] : NODE_COUNTS),
     ...(isOpenEnded(options) ? ['runTimeUs'] : []),
   ];
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));

@@ -10,7 +10,6 @@ import { BACKFILL_UNDER_FAULT, TWO_JOBS } from '../../cases/shared/schema-change
 import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
 import { CORRUPTING_UPSERT } from '../../checker/contract/tidb-defects.ts';
 import { SCHEMA_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
-import { planWithAllTurns } from '../../nemesis/plan/short-turns.ts';
 import { parseAddress, parseClusterAddress } from './address.ts';
 import { styleProblem, TIDB_SWITCHES } from './dimensions.ts';
 import { FINAL_WAITS_US } from './final-waits.ts';
@@ -51,7 +50,6 @@ export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> 
   versionOf: (given) => ({ profile: DEFAULT_PROFILE, ...(given && { tidbVersion: given }) }),
   stylesOf: (given) => given,
 
-  planOf: planWithAllTurns,
   schemaChanges: [...SCHEMA_CHANGES, TWO_JOBS, BACKFILL_UNDER_FAULT],
   context: {
     isVirtual: false,

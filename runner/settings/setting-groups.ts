@@ -2,6 +2,8 @@ import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 
 export const NODE_COUNTS = ['tidb', 'tikv', 'pd'] as const;
 
+export const FAULT_SETTINGS = ['nemeses', 'excludedNemeses', 'nemesisMode'] as const;
+
 export const MEMORY_SETTINGS = [
   'memQuotaBytes',
   'oomAction',
@@ -51,6 +53,7 @@ export const CLUSTER_SETTINGS = [
 /** The values of a scale model, or of a simulated version, do not suit real servers. */
 export const SIZED_FOR_SIMULATION = [
   'profile',
-  ...MEMORY_SETTINGS,
+  'serverMemoryLimit',
+  'tmpStorageQuotaBytes',
   ...BACKGROUND_SETTINGS,
 ] as const;

@@ -7,7 +7,6 @@ import { smallSearch } from '../../cases/memory/search-profile.ts';
 import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
 import type { Parameter } from '../../cluster/shared/datum.ts';
 import { SIMULATED_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
-import { makePlan } from '../../nemesis/plan/plan.ts';
 import { SIMULATED_TIDB } from '../../reports/wording/target-wording.ts';
 import { simulatedStyles } from './dimensions.ts';
 import { EVIDENCE_SETTINGS } from './setting-groups.ts';
@@ -22,7 +21,7 @@ export const SIMULATION: RunTarget = {
   faults: 'internal',
   isDisposable: true,
 
-  refusedSettings: [...EVIDENCE_SETTINGS, 'base', 'tidbSwitches'],
+  refusedSettings: [...EVIDENCE_SETTINGS, 'base', 'tidbSwitches', 'passwordFile'],
   savedSettings: [],
   ownSizes: [],
   preset: 'oom',
@@ -33,7 +32,6 @@ export const SIMULATION: RunTarget = {
   versionOf: (given) => ({ profile: simulatedProfile(given) }),
   stylesOf: simulatedStyles,
 
-  planOf: makePlan,
   schemaChanges: SIMULATED_CHANGES,
   context: {
     isVirtual: true,

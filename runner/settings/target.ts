@@ -14,10 +14,9 @@ import type { ErrorGuarantees } from '../../checker/causes/fault-periods.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import { nodesOfKind, type Topology } from '../../nemesis/faults/targets.ts';
-import type { FaultPlan, PlanRequest } from '../../nemesis/plan/plan.ts';
 import type { Address, ClusterAddress } from './address.ts';
 import type { TidbSwitch } from './dimensions.ts';
-import { FILE_PREFIX, LOCAL, serversNamed } from './servers-target.ts';
+import { FILE_PREFIX, serversNamed } from './servers-target.ts';
 import { NODE_COUNTS, type TARGET_SETTINGS } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings } from './settings.ts';
 import { SIMULATION } from './simulated-target.ts';
@@ -45,7 +44,7 @@ export interface RunTarget {
   readonly refusedSettings: readonly SettingName[];
   /** The settings that a run saves to reach it again. */
   readonly savedSettings: readonly (typeof TARGET_SETTINGS)[number][];
-  /** It takes these neither from the file of another target, nor from a soak's generator. */
+  /** It does not take these from a file that names another target. */
   readonly ownSizes: readonly SettingName[];
   /**
    * The default, except for a ledger on Wavetank's own cluster. A scale model tests nothing unless
@@ -63,7 +62,6 @@ export interface RunTarget {
   stylesOf(given: readonly TxnStyle[], profile: ProfileName): readonly TxnStyle[];
 
   // The faults, the clients and the checks of a run.
-  planOf(request: PlanRequest): FaultPlan;
   /** The schema changes that its runs can make, by the names under which they are counted. */
   readonly schemaChanges: readonly string[];
   /** What it tells a case. Assembling a run adds what depends on the version. */
@@ -146,37 +144,13 @@ export function absoluteName(
   return place.kind === 'file' ? FILE_PREFIX + resolve(place.path) : name;
 }
 
-/** Throws a `UsageError` for a setting that the target would ignore. */
-export function rejectUnsupported(target: RunTarget, settings: Settings): void {
-  const name = target.refusedSettings.find((each) => settings[each] !== undefined);
-  if (name === undefined) return;
-  throw new UsageError(`--${SETTINGS[name].flag} works only with ${whereAccepted(name, target)}`);
-}
-
-function whereAccepted(name: SettingName, target: RunTarget): string {
-  if (name === 'tidbSwitches' || name === 'base') return '--target=local';
-  if (target === SIMULATION) return '--target';
-  if (name === 'bugs') return 'the simulated cluster: leave out this flag or --target';
-  if (target === LOCAL) return 'existing servers: leave it out';
-  return 'the simulated cluster and --target=local: leave out this flag or --target';
-}
-
-/** Throws a `UsageError` if a flag asks for another number of nodes than the target has. */
+/** Throws a `UsageError` if a setting asks for another number of nodes than the target has. */
 export function assertCounts(given: Settings, topology: Topology | undefined): void {
   for (const kind of NODE_COUNTS) {
     const [wanted, found] = [given[kind], topology && nodesOfKind(topology, kind).length];
     if (wanted === undefined || found === undefined || wanted === found) continue;
     throw new UsageError(
-      `--${SETTINGS[kind].flag}=${wanted}: the target has ${found}: leave out this flag, or change the servers`,
+      `--${SETTINGS[kind].flag}=${wanted}: the target has ${found}: leave it out, or change the servers`,
     );
   }
-}
-
-/** The flags of a command without a run, as options for its servers. Throws a `UsageError`. */
-export function serverOptionsOf(
-  given: Settings,
-): Omit<Settings, 'profile'> & { readonly tidbVersion?: string } {
-  rejectUnsupported(targetOf(given), given);
-  const { profile, ...rest } = given;
-  return { ...rest, ...(profile && { tidbVersion: profile }) };
 }

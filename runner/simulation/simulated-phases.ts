@@ -15,6 +15,7 @@ export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): 
   return {
     checker: (input, schemaLog) => new SimulatedChecker(input, schemaLog, cluster, isAudited),
     async afterSetup() {},
+    regionEvents: () => cluster.counters(),
     afterStep() {
       if (isAudited) cluster.auditIfDue();
     },

@@ -11,9 +11,11 @@ import { HELP_ALL } from '../../commands/help/help.ts';
 import { LIST_KINDS } from '../../commands/list/list-kinds.ts';
 import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { isForeign } from '../../runner/settings/case-name.ts';
-import { rejectForeignSettings, resolveOptions } from '../../runner/settings/options.ts';
+import { rejectIneffective } from '../../runner/settings/fates.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
 import { durationOf, MAX_UNKNOWN, type Scalar } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { SEED_RANGE, SHARD } from '../../runner/soak/folder/soak-seeds.ts';
 import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { wholeProgram } from '../commands/whole-program.ts';
@@ -124,7 +126,7 @@ function parseRequest(command: Command): void {
   if (command.registeredArguments[0]?.name() !== 'case' || isForeign(subject)) return;
   // A soak generates the settings that its flags leave open, so only its case is checked.
   const settings = name === 'soak' ? {} : parseSettings(withoutPlaceholders(flags));
-  rejectForeignSettings(subject, settings);
+  rejectIneffective({ case: subject, target: targetOf(settings) }, settings);
   resolveOptions(subject, settings, () => '1');
 }
 

@@ -1,7 +1,8 @@
 import pLimit from 'p-limit';
-import { compose, type Verdict } from '../../../checker/checker.ts';
+import type { Verdict } from '../../../checker/checker.ts';
 import { type PhasesResult, UNWATCHED } from '../../../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../../../runner/phases/run-phases-on-node.ts';
+import { judgeRun } from '../../../runner/report/judge-run.ts';
 import { drain } from '../../../runner/run/drain.ts';
 import { type Given, loadDefinitions } from '../../../runner/run/load-definitions.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
@@ -30,7 +31,8 @@ export function runSeed(
     const observer = { ...UNWATCHED, stopping: (): boolean => stopping(appRunOf(input)) };
     const input = assemble(options, observer, drain, kind);
     const result = await runPhasesOnNode(input);
-    return { ...compose(result.checks), options: { ...options, plan: input.plan }, result };
+    const { verdict, cause, check } = judgeRun(result, options);
+    return { verdict, cause, check, options: { ...options, plan: input.plan }, result };
   });
 }
 

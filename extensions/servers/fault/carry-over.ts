@@ -7,8 +7,9 @@ import type { FaultPlan } from '../../../nemesis/plan/plan.ts';
 
 export interface CarriedPlan {
   readonly plan: FaultPlan;
-  /** What has not carried over: one line for each reason. */
-  readonly losses: readonly string[];
+  /** The faults that have not carried over, and those that differ: one line for each reason. */
+  readonly omissions: readonly string[];
+  readonly approximations: readonly string[];
 }
 
 /** A plan of which nothing would be left stays whole, so that it is refused. */
@@ -17,12 +18,12 @@ export function carryOver(
   problemWith: (fault: PlannedFault) => string | undefined,
 ): CarriedPlan {
   const kept = given.faults.filter((fault) => problemWith(fault) === undefined);
-  if (kept.length === 0) return { plan: given, losses: [] };
-  const losses = [
-    ...described(given.faults, problemWith, 'omits'),
-    ...described(kept, differenceOf, 'approximates'),
-  ];
-  return { plan: { faults: kept.map(withoutSpill) }, losses };
+  if (kept.length === 0) return { plan: given, omissions: [], approximations: [] };
+  return {
+    plan: { faults: kept.map(withoutSpill) },
+    omissions: described(given.faults, problemWith, 'omits'),
+    approximations: described(kept, differenceOf, 'approximates'),
+  };
 }
 
 function described(

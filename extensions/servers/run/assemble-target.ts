@@ -21,7 +21,7 @@ import {
   TIDB_ONLY,
 } from '../connect/server-info.ts';
 import { type CarriedPlan, carryOver } from '../fault/carry-over.ts';
-import { foreseenShortfalls } from '../fault/fault-shortfalls.ts';
+import { foreseenOf } from '../fault/fault-shortfalls.ts';
 import { sessionsOfCase } from '../observe/case-sessions.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 import { openWorld, type WorldRequest } from '../open-world.ts';
@@ -61,7 +61,7 @@ export async function assembleTarget(
     ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
     : undefined;
   const scripts = scriptsOfRun(requested, target.isDisposable, () => baseCommitOf(requested));
-  const { plan, losses } = planOn(target, requested);
+  const { plan, ...carried } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
   // The jobs of a soak are its seeds. A repetition has those of the run that it repeats.
   const jobs = isUnattended && requested.jobs === undefined ? ONE_JOB : jobsFor(requested, target);
@@ -90,8 +90,8 @@ export async function assembleTarget(
   const workload = caseOnServer(options, kind, world.version, world.source.room, true);
   if (onEmbeddedStore && world.version.hasEmbeddedStore)
     observer.say(`warning: ${onEmbeddedStore}`);
-  const foreseen = [...losses, ...foreseenShortfalls(options, plan, world.omitted)];
-  for (const line of foreseen) observer.say(`warning: ${line}`);
+  const foreseen = foreseenOf(options, carried, world.omitted);
+  for (const line of foreseen.shortfalls) observer.say(`warning: ${line}`);
   const omitted = new Set(world.omitted.map(({ fault }) => fault));
   const phases = new RealPhases(world, target.isDisposable, options, foreseen, say, rate);
   return {
@@ -150,9 +150,9 @@ function planOn(target: RealTarget, options: RunOptions): CarriedPlan {
   const plan = decidePlan(withNodesOf(target, options));
   const { problemWith, topology } = target;
   const maybeSimulated = options.plan !== undefined && topology === 'flags';
-  return (maybeSimulated || target.lacksNodes) && problemWith
+  return maybeSimulated && problemWith
     ? carryOver(plan, problemWith)
-    : { plan, losses: [] };
+    : { plan, omissions: [], approximations: [] };
 }
 
 /** A search may damage its server, so it joins other clients only where that is disposable. */
@@ -202,7 +202,7 @@ export function caseOnServer(
   return caseFor({ ...options, caseOverrides }, kind, tidbVersion);
 }
 
-function tooFewConnections(free: number, wanted: number): UsageError {
+export function tooFewConnections(free: number, wanted: number): UsageError {
   const advice = free >= MIN_CLIENTS ? `add ${formatFlags({ concurrency: free })}, or ` : '';
   return new UsageError(
     `the server has ${free + RESERVED_CONNECTIONS} connections left and the run needs ` +
@@ -210,7 +210,7 @@ function tooFewConnections(free: number, wanted: number): UsageError {
   );
 }
 
-function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
+export function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
   const setting = [...TIDB_ONLY, ...EVIDENCE_SETTINGS].find(
     (each) => (overrides[each] ?? 'off') !== 'off',
   );

@@ -17,6 +17,13 @@ test.each<[string, { isGone?: true; lost?: string; healFailure?: string }, strin
     servers: { isGone: () => isGone, lostControl: () => lost },
   } as unknown as RealWorld;
   const options = resolveOptions('bank', {}, () => '1');
-  const phases = new RealPhases(world, true, options, [], () => {}, undefined);
+  const phases = new RealPhases(
+    world,
+    true,
+    options,
+    { shortfalls: [], omitted: [] },
+    () => {},
+    undefined,
+  );
   expect(phases.obstacle({ healFailure } as Injector)).toBe(obstacle);
 });

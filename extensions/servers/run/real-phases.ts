@@ -16,7 +16,7 @@ import type { RunOptions } from '../../../runner/settings/options.ts';
 import type { AuditedServers } from '../audit/data-audit.ts';
 import { auditServers } from '../audit/final-audit.ts';
 import { PREDICTABLE_BALANCE } from '../connect/pd-snapshot.ts';
-import { observedShortfalls } from '../fault/fault-shortfalls.ts';
+import { type Foreseen, observedShortfalls } from '../fault/fault-shortfalls.ts';
 import { AimedReads } from '../observe/aimed-reads/aimed-reads.ts';
 import { ClusterWatch } from '../observe/cluster/cluster-watch.ts';
 import { VerificationWatch } from '../observe/ledger/verification-watch.ts';
@@ -35,12 +35,11 @@ export class RealPhases implements TargetPhases {
   private aimed: AimedReads | undefined = undefined;
   private readonly waiting: Pick<AuditedServers, 'nowUs' | 'sleep' | 'say'>;
 
-  /** @param foreseen the shortfalls that were known before the run */
   constructor(
     private readonly world: RealWorld,
     private readonly isDisposable: boolean,
     private readonly options: RunOptions,
-    private readonly foreseen: readonly string[],
+    private readonly foreseen: Foreseen,
     say: (text: string) => void,
     private readonly rate: RateSearch | undefined,
   ) {
@@ -75,6 +74,10 @@ export class RealPhases implements TargetPhases {
       this.aimed = new AimedReads(world, ctx, readTable, cluster, timestamps.mvcc);
     if (verification) verification.startUs = world.nowUs();
     world.growth?.startLoad(this.options.runTimeUs);
+  }
+
+  regionEvents(): undefined {
+    return undefined;
   }
 
   afterStep(): void {}
@@ -125,7 +128,7 @@ export class RealPhases implements TargetPhases {
     const { world, cluster, verification, rate } = this;
     const { product, name, hasEmbeddedStore } = world.version;
     const shortfalls = [
-      ...this.foreseen,
+      ...this.foreseen.shortfalls,
       ...observedShortfalls(faults),
       cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
       verification?.shortfall(),
@@ -144,6 +147,7 @@ export class RealPhases implements TargetPhases {
         ...(rate && { rateSteps: rate.steps }),
         ...(growth.length > 0 && { growth }),
       },
+      omitted: this.foreseen.omitted,
       cluster: product === 'TiDB' || world.growth ? series : undefined,
     };
   }

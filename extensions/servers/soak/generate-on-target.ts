@@ -1,10 +1,6 @@
 import { capabilitiesOf } from '../../../cases/index.ts';
-import {
-  type RunOptions,
-  resolveOptions,
-  settingsFor,
-  without,
-} from '../../../runner/settings/options.ts';
+import { supportedBy, without } from '../../../runner/settings/fates.ts';
+import { type RunOptions, resolveOptions } from '../../../runner/settings/options.ts';
 import {
   CLUSTER_SETTINGS,
   COMMIT_SETTINGS,
@@ -47,7 +43,7 @@ export function onTarget(
   // The accounts of a table in production follow from its rows.
   if (pins.rows !== undefined) unsupported.push('accounts');
   const dropped = unsupported.filter((setting) => !(setting in pins));
-  const supported = without(settingsFor(targetOf(pins), generated), dropped);
+  const supported = without(supportedBy(targetOf(pins), generated), dropped);
   const isDense = swarm.allowsMix && !capabilitiesOf(name).searchesMemory;
   const faulted = isDense ? withPins(generateLocal(seed, supported, swarm), pins) : supported;
   const varied = withDimensions(seed, name, faulted, swarm);

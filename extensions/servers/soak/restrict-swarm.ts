@@ -5,17 +5,17 @@ import { confirmPressure } from '../../../commands/shared/confirm.ts';
 import type { SoakStart } from '../../../commands/soak/restrict-swarm.ts';
 import { canMix } from '../../../nemesis/mix.ts';
 import type { FaultPlan } from '../../../nemesis/plan/plan.ts';
-import { parseSettings } from '../../../runner/request/parse-flags.ts';
 import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
-import { assertCounts, targetOf } from '../../../runner/settings/target.ts';
+import { targetOf } from '../../../runner/settings/target.ts';
 import type { Swarm } from '../../../runner/soak/swarm.ts';
 import { assertHasQuota, releaseOf } from '../connect/server-info.ts';
 import { openWorld } from '../open-world.ts';
 import type { RealTarget } from '../real-target.ts';
 import { realTarget, rejectImpossibleFaults, withNodesOf } from '../real-target.ts';
 import { checkBase } from '../regressions/index.ts';
+import { assertSupported, tooFewConnections } from '../run/assemble-target.ts';
 import { possibleOn } from './generate-on-target.ts';
 import { LOCAL_STORES } from './local-cluster.ts';
 
@@ -38,20 +38,24 @@ export async function supportedByServers(
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
     throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
   }
-  const target = realTarget(options);
+  // The sample is a ledger, which needs fewer servers than the other cases.
+  const target = realTarget({ ...options, case: start.name });
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
   const onServers = withNodesOf(target, options);
-  assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
   const possible = possibleOn(onServers, nemeses);
   const plan = decidePlan(
     pins.nemeses === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
   );
   const supported = { pins, nemeses: possible };
   if (target.place.kind !== 'local')
-    return { ...supported, ...(await askServers(target, plan, { ...start, options })), ...rest };
+    return {
+      ...supported,
+      ...(await askServers(target, plan, pins, { ...start, options })),
+      ...rest,
+    };
 
   // A local cluster takes a minute to start, and its files and binaries tell all that is needed.
-  if (!target.lacksNodes) rejectImpossibleFaults(target, plan);
+  rejectImpossibleFaults(target, plan);
   await checkBase(options, { say: start.say, stopping: () => false });
   const { excludedNemeses: notInMix } = options;
   return {
@@ -68,6 +72,7 @@ export async function supportedByServers(
 async function askServers(
   target: RealTarget,
   plan: FaultPlan,
+  pins: Settings,
   { options, say, out }: SoakStart,
 ): Promise<Pick<Swarm, 'product' | 'version'>> {
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
@@ -81,7 +86,13 @@ async function askServers(
     out,
     checksTable,
     evidence: options,
-    ...(searchesMemory && { checkServer: (version) => assertHasQuota(version) }),
+    checkServer(version, connections) {
+      if (searchesMemory) assertHasQuota(version);
+      assertSupported(pins, version);
+      // A seed lowers only a number of clients that it has drawn itself.
+      const { concurrency = 0 } = pins;
+      if (concurrency > connections) throw tooFewConnections(connections, concurrency);
+    },
     say,
   });
   await world.stop();

@@ -57,7 +57,7 @@ test.each([
   ['--nemesis=loss', /cannot inject loss into .*: its kind has no command for that/],
   ['--check-determinism', /--check-determinism needs the simulated cluster/],
   ['--tikv-replicas=4', /--tikv-replicas=4: the target has 0/],
-  ['--async-commit=off', /--async-commit works only with the simulated cluster/],
+  ['--async-commit=off', /--async-commit: works only with the simulated cluster/],
 ])('%s is refused on real servers', async (flag, refusal) => {
   const soak = ['soak', '--target', `processes:${servers.file}`, flag, '--no-config'];
   const { exitCode, stderr } = await wavetankIn(home, ...soak);

@@ -15,6 +15,10 @@ export interface SoakPlan {
   readonly checkDeterminism: boolean;
   /** The situations that must arise in one of its seeds. A scenario has its own list instead. */
   readonly required?: readonly SituationName[];
+  /** The nemeses that the user has named, each of which must act in one of its seeds. */
+  readonly requiredNemeses?: readonly string[];
+  /** The keys at the top of the configuration that do not apply to its seeds. */
+  readonly leftOut?: readonly string[];
   /** If present, each seed has the plan of its combination; this one has what those share. */
   readonly scenarios?: readonly PlannedScenario[];
 }

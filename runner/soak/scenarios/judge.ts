@@ -12,12 +12,14 @@ import type { MemoryCounters } from '../../../checker/rows/memory.ts';
 import type { MoneyCounters } from '../../../checker/rows/money.ts';
 import type { WorkloadCounters } from '../../../checker/rows/workload.ts';
 import type { ScenarioResult, ScenarioTotals } from '../../../reports/model/scenario-result.ts';
-import { countSituations, describeMissing } from '../../../reports/summary/situations.ts';
+import { countSituations } from '../../../reports/summary/situations.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
 import { joinTargets } from '../../../reports/wording/target-name.ts';
 import type { Provocation } from '../../../rules/situations.ts';
+import { describeIdleNemeses, describeMissingSituations } from '../../report/requirements.ts';
 import { SETTING_LIST } from '../../settings/settings.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
+import { advisedRunOf } from './advised-run.ts';
 import {
   countSeeds,
   type Entry,
@@ -78,10 +80,11 @@ function judge(
   const counts = addCounters(all.map(({ examined }) => countSituations(examined)));
   const required = Object.fromEntries(scenario.required.map((name) => [name, counts[name] ?? 0]));
   // A situation may have arisen in another shard, so the merge decides.
-  const missing = evidence.record.shard ? [] : scenario.required.filter((name) => !counts[name]);
+  const awaited = evidence.record.shard ? [] : scenario.required;
+  const run = advisedRunOf((entries[0] as Entry).plan);
   const lack =
     (isMatrix ? shortfallOfMatrix(entries, all, shortfalls, evidence) : shortfalls[0]) ??
-    (missing.length > 0 ? describeMissing(missing, provocationAsKeys) : undefined);
+    describeMissingSituations(awaited, counts, run, provocationAsKeys);
   const result = { name: scenario.name, ...resultOf(all, tolerance, lack), required, combinations };
   return { result, tolerance };
 }
@@ -100,7 +103,10 @@ function shortfallOf(
   const wasCutOff = entry.scenario.isTimed && !hasSuccessor(entry, record.plan, totals);
   if (wasCutOff && obstacle !== undefined) return `${obstacle} before its time was up`;
   // The tolerance of a scenario must not excuse a combination that has shown nothing.
-  return own.unknownSeeds.length === own.seeds ? 'no seed has a verdict' : undefined;
+  if (own.unknownSeeds.length === own.seeds) return 'no seed has a verdict';
+  // A nemesis may have acted in another shard, so the merge decides.
+  const { requiredNemeses = [] } = entry.plan;
+  return record.shard ? undefined : describeIdleNemeses(requiredNemeses, own.counters.total);
 }
 
 /** Each combination has a row with its own shortfall, so this describes them together. */

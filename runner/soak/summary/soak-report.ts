@@ -8,6 +8,7 @@ import type { ResultCounters } from '../../../reports/model/result-counters.ts';
 import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
 import type { SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { type RowViolations, violationsByRow } from '../../../reports/summary/result-rows.ts';
+import { joined } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { answerFor } from '../../report/compose-base.ts';
 import { labelOf } from '../../settings/case-name.ts';
@@ -16,6 +17,7 @@ import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
 import { plansOf } from '../scenarios/planned.ts';
 import type { Tolerance } from '../scenarios/tolerance.ts';
+import { keysLeftOut } from './keys-left-out.ts';
 import type { SoakCoverage } from './soak-coverage.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
 import type { SoakEnd, SoakEnding } from './soak-end.ts';
@@ -234,9 +236,10 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
 function testedIn(summary: SoakSummary, plan: SoakPlan) {
   const { operations = 0, faults = 0, events = {} } = summary.reach.total;
   const plans = plansOf(plan);
-  const leftOut = plans
+  const avoided = plans
     .map((one) => leftOutOfSoak(one, summary.dimensions, summary.coverage.exercised))
     .find(Boolean);
+  const leftOut = joined([keysLeftOut(plan), avoided], '; ');
   const reachability = summary.reachability.reachability();
   const possible = plans.map((one) => dimensionsOfSoak(one, summary.dimensions));
   const dimensions: SoakReport['dimensions'] = possible[0] && Object.assign({}, ...possible);

@@ -1,14 +1,17 @@
 /** The verdict of a soak: that of its worst seed, and at best unknown if planned work is missing. */
+
 import { sum } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
 import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
 import { OUTCOMES } from '../../../reports/model/soak-outcome.ts';
-import { countSituations, describeMissing } from '../../../reports/summary/situations.ts';
+import { countSituations } from '../../../reports/summary/situations.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
+import { describeIdleNemeses, describeMissingSituations } from '../../report/requirements.ts';
 import { EXIT } from '../../store/exit-code.ts';
 import { compareSeeds } from '../folder/seed-result.ts';
 import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
+import { advisedRunOf } from '../scenarios/advised-run.ts';
 import { type JudgedScenario, judgeScenarios } from '../scenarios/judge.ts';
 import { type Tolerance, toleranceOf } from '../scenarios/tolerance.ts';
 import type { SoakEnd, SoakEnding } from './soak-end.ts';
@@ -43,7 +46,7 @@ export function judgeSoak(
     maxUnknown === undefined ? undefined : toleranceOf(unknown, summary.seeds, maxUnknown);
   const tolerance = judged ? toleranceOfScenarios(judged, unknown) : ofFlag;
   const scenarios = judged?.map(({ result }) => result);
-  const shortfall = scenarios ? openScenarios(scenarios) : missingSituations(record, end);
+  const shortfall = scenarios ? openScenarios(scenarios) : unmetRequirements(record, end);
   const ofSeeds = verdictOfSeeds(end, tolerance);
   const isOpen = ofSeeds.verdict === 'valid' && shortfall !== '';
   const verdict = isOpen ? ({ verdict: 'unknown', exitCode: EXIT.unknown } as const) : ofSeeds;
@@ -81,14 +84,17 @@ function openScenarios(scenarios: readonly ScenarioResult[]): string {
   return `scenario ${first.name}${others} unknown`;
 }
 
-/** A situation may have arisen in another shard, so the merge decides. */
-function missingSituations({ plan, shard }: SoakRecord, { summary }: SoakEnd): string {
-  if (plan.required === undefined || shard !== undefined) return '';
+/** A situation may have arisen, or a nemesis acted, in another shard, so the merge decides. */
+function unmetRequirements({ plan, shard }: SoakRecord, { summary }: SoakEnd): string {
+  const { required = [], requiredNemeses = [] } = plan;
+  if (shard !== undefined || required.length + requiredNemeses.length === 0) return '';
   const { counters = {} } = summary.coverage.fields();
   const { exercised } = summary.coverage;
   const counts = countSituations({ counters, exercised, unexercised: [] });
-  const missing = plan.required.filter((name) => !counts[name]);
-  return missing.length === 0 ? '' : describeMissing(missing);
+  // A seed that has failed may have ended before the turn of a nemesis.
+  const nemeses = summary.verdicts.invalid > 0 ? [] : requiredNemeses;
+  const situations = describeMissingSituations(required, counts, advisedRunOf(plan));
+  return joined([situations, describeIdleNemeses(nemeses, counters)], '; ');
 }
 
 /** @param causes the number of its distinct failures */

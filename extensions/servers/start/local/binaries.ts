@@ -27,8 +27,13 @@ export interface Binaries {
  * that is installed. Throws a `UsageError` that names the missing ones.
  *
  * @param version takes all three from TiUP, because one on the PATH would override it
+ * @param prefersStorage whether the advice for a missing TiDB installs PD and TiKV too
  */
-export function findBinaries(version: string | undefined, needsStorage: boolean): Binaries {
+export function findBinaries(
+  version: string | undefined,
+  needsStorage: boolean,
+  prefersStorage = false,
+): Binaries {
   const onPath = (component: NodeKind): string | undefined =>
     version === undefined ? findProgram(`${component}-server`) : undefined;
   const fromTiup = COMPONENTS.filter((component) => onPath(component) === undefined);
@@ -43,7 +48,8 @@ export function findBinaries(version: string | undefined, needsStorage: boolean)
   const [pd, tikv, tidb] = paths.map(binaryAt);
   if (tidb && pd && tikv) return { tidb, storage: { pd, tikv } };
   if (tidb && !needsStorage) return { tidb };
-  throw missing(needsStorage ? COMPONENTS.filter((_, i) => !paths[i]) : ['tidb'], version);
+  const absent = COMPONENTS.filter((_, i) => !paths[i]);
+  throw missing(needsStorage || prefersStorage ? absent : ['tidb'], version);
 }
 
 /** A build without a version is taken for master. */
@@ -61,8 +67,11 @@ function missing(components: readonly NodeKind[], version: string | undefined): 
   const programs = components.map((component) => `${component}-server`).join(', ');
   const where = version === undefined ? 'on the PATH or in' : `of ${version} in`;
   const specs = components.map((component) => (version ? `${component}:${version}` : component));
+  const alone = components.includes('tidb')
+    ? ''
+    : '\nthe cases ledger and memory also run on tidb-server alone';
   return new UsageError(
-    `--target=local: no ${programs} ${where} ${componentsFolder()}\ninstall with: tiup install ${specs.join(' ')}`,
+    `--target=local: no ${programs} ${where} ${componentsFolder()}\ninstall with: tiup install ${specs.join(' ')}${alone}`,
   );
 }
 

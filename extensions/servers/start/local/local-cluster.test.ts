@@ -9,10 +9,10 @@ import { TIPOCKET_NEMESES } from '../../../../nemesis/entries.ts';
 import type { FaultPlan } from '../../../../nemesis/plan/plan.ts';
 import { planProblems } from '../../../../nemesis/plan/plan-problems.ts';
 import { decidePlan } from '../../../../runner/settings/decide-plan.ts';
+import { describesOtherTarget } from '../../../../runner/settings/fates.ts';
 import {
   type RunOptions,
   resolveOptions,
-  settingsFor,
   topologyFor,
 } from '../../../../runner/settings/options.ts';
 import { replayCommand } from '../../../../runner/settings/replay-command.ts';
@@ -138,9 +138,9 @@ describe('the binaries', () => {
   });
 
   test.each([
-    ['run ledger', 'tiup install pd tikv'],
+    ['run bank', 'tiup install pd tikv'],
     ['run memory --tikv-replicas=4', 'tiup install pd tikv'],
-    ['preflight ledger', 'tiup install pd tikv'],
+    ['preflight bank', 'tiup install pd tikv'],
     ['soak --tidb-version=v7.5.1', 'tiup install pd:v7.5.1 tikv:v7.5.1 tidb:v7.5.1'],
     ['reproduce 32624 --tidb-version=v7.5.1', 'tiup install tidb:v7.5.1'],
     ['quota query.sql --tidb-version=v7.5.1', 'tiup install tidb:v7.5.1'],
@@ -238,13 +238,8 @@ describe('the settings', () => {
   });
 
   test('the version in a configuration file applies unless that is for another target', () => {
-    const versionIn = (file: Settings) =>
-      settingsFor(LOCAL, { profile: 'v8.5.0', ...file }).profile;
-    expect([{}, { target: 'local' }, { target: 'sim' }].map(versionIn)).toEqual([
-      'v8.5.0',
-      'v8.5.0',
-      undefined,
-    ]);
+    const isLeftOut = (ofFile?: string) => describesOtherTarget(LOCAL, 'profile', ofFile);
+    expect([undefined, 'local', 'sim'].map(isLeftOut)).toEqual([false, false, true]);
   });
 
   test('--tikv-replicas is checked against a servers file', async () => {
@@ -322,12 +317,12 @@ describe('the faults', () => {
     install('pd', 'tikv', 'tidb');
     const file = fileOf();
     const simulated = decidePlan(resolveOptions('ledger', {}, () => '1'));
-    const { plan, losses } = carryOver(simulated, (fault) => processProblem(fault, file));
-    const omitted = losses.map((line) =>
+    const { plan, omissions } = carryOver(simulated, (fault) => processProblem(fault, file));
+    const omitted = omissions.map((line) =>
       Number(/omits ([\d,]+)/.exec(line)?.[1]?.replace(',', '') ?? 0),
     );
     expect(omitted.reduce((a, b) => a + b, plan.faults.length)).toBe(simulated.faults.length);
-    expect(losses.join('\n')).toMatch(/no such failpoint \(.*raft\.slow-apply/);
+    expect(omissions.join('\n')).toMatch(/no such failpoint \(.*raft\.slow-apply/);
     expect(new Set(plan.faults.map(({ during }) => during))).toEqual(
       new Set([undefined, 'commit']),
     );

@@ -37,8 +37,8 @@ export interface LocalCluster {
   readonly tidbVersion: string | undefined;
   /** In the order of the simulation, so that a seed aims at the same nodes. */
   readonly nodes: Topology;
-  /** Whether only the first TiDB of those nodes is started, because PD or TiKV is missing. */
-  readonly lacksNodes: boolean;
+  /** Whether one TiDB runs alone, without PD and TiKV. */
+  readonly hasEmbeddedStore: boolean;
   /** The lines that say what is being started. */
   readonly notices: readonly string[];
   /** A likely reason if they do not start. */
@@ -60,14 +60,13 @@ export function localCluster(options: ServerOptions): LocalCluster {
         `starting ${settings.tidb} × ${describe(tidb)}`,
       ]
     : [`starting ${describe(tidb)} alone, on its embedded storage${forCluster}`];
-  const lacksNodes = storage === undefined && isMemoryLedger(options);
   return {
     fileText: localFileText(binaries, settings),
     tidbVersion: tidb.version,
     notices,
     startAdvice: versionMismatch(binaries),
-    nodes: topologyOf(storage || lacksNodes ? settings : { tidb: 1, tikv: 0, pd: 0 }),
-    lacksNodes,
+    nodes: topologyOf(storage ? settings : { tidb: 1, tikv: 0, pd: 0 }),
+    hasEmbeddedStore: storage === undefined,
   };
 }
 
@@ -86,17 +85,18 @@ function hasJobs({ jobs = 1 }: ServerOptions): boolean {
 /** Jobs run on embedded storage, and so does the repetition of their findings. */
 function binariesOfBuild(options: ServerOptions, settings: LocalSettings): Binaries {
   const isCluster = needsStorage(options, settings);
-  if (!hasJobs(options)) return findBinaries(options.tidbVersion, isCluster);
+  if (!hasJobs(options)) return findBinaries(options.tidbVersion, isCluster, isLedger(options));
   if (!isCluster) return { tidb: findBinaries(options.tidbVersion, false).tidb };
   throw new UsageError(
     '--jobs: each job has one TiDB on embedded storage: leave out this flag, or the settings of the cluster',
   );
 }
 
-/** Memory control is all in TiDB, and commands without a case test only that. */
+/** Memory control is all in TiDB. The ledger, the search and commands without a case test that. */
 function needsStorage(options: ServerOptions, settings: LocalSettings): boolean {
-  const { case: name } = options;
-  if (isMemoryLedger(options)) return false;
+  const { case: name, topology } = options;
+  // A repetition must not exchange the stores of its run for the embedded one.
+  if (isLedger(options)) return topology?.nodes.some(({ kind }) => kind === 'tikv') === true;
   if (name !== undefined && !capabilitiesOf(name).searchesMemory) return true;
   const { maxReplicas, background } = settings;
   return (
@@ -105,9 +105,8 @@ function needsStorage(options: ServerOptions, settings: LocalSettings): boolean 
   );
 }
 
-/** Such a ledger is about memory control, whichever nodes it would like to have. */
-function isMemoryLedger({ caseOverrides }: ServerOptions): boolean {
-  return caseOverrides?.memoryMix !== undefined || caseOverrides?.serverLimitProbe === 'on';
+function isLedger({ case: name = '' }: ServerOptions): boolean {
+  return capabilitiesOf(name).verifiesTransfers === true;
 }
 
 function rejectOutOfRange(settings: LocalSettings): void {

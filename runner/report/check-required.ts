@@ -1,0 +1,52 @@
+import { checkRule } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import type { Counters } from '../../checker/counters.ts';
+import { isNotExercised } from '../../reports/summary/check-counts.ts';
+import { countSituations } from '../../reports/summary/situations.ts';
+import { joined } from '../../reports/terminal/terminal.ts';
+import type { SituationCounts } from '../../rules/situations.ts';
+import { requestFor } from '../phases/case-for.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import type { RunOptions } from '../settings/options.ts';
+import type { AdvisedRun } from '../settings/provocation.ts';
+import { describeIdleNemeses, describeMissingSituations } from './requirements.ts';
+
+/** The check `run.required`, for a run that has `require` or lacks a fault that the user named. */
+export function checkRequired(
+  options: RunOptions,
+  { checks, faults, ofServers }: Pick<PhasesResult, 'checks' | 'faults' | 'ofServers'>,
+  counters: Counters,
+): CheckResult[] {
+  const { required = [], requiredNemeses = [] } = options;
+  // A run that has failed or was aborted may have ended before the turn of a nemesis.
+  const hasPassed = checks.every(({ verdict }) => verdict === 'valid');
+  const idle = describeIdleNemeses(requiredNemeses, counters, faults);
+  const missingFaults = hasPassed ? joined([idle, ...(ofServers?.omitted ?? [])], '; ') : '';
+  if (required.length === 0 && missingFaults === '') return [];
+  const result = checkRule('run.required', (collector) => {
+    const counts = situationsOf(checks, counters);
+    const missing = describeMissingSituations(required, counts, advisedRunOf(options));
+    const cause = joined([missing, missingFaults], '; ');
+    if (cause !== '') collector.inconclusive(cause);
+    return required.length + requiredNemeses.length;
+  });
+  return [result];
+}
+
+function situationsOf(checks: readonly CheckResult[], counters: Counters): SituationCounts {
+  const namesOf = (some: readonly CheckResult[]): string[] => some.map(({ name }) => name);
+  return countSituations({
+    counters,
+    exercised: namesOf(checks.filter(({ examined }) => examined > 0)),
+    unexercised: namesOf(checks.filter(isNotExercised)),
+  });
+}
+
+function advisedRunOf(options: RunOptions): AdvisedRun {
+  const { quotaProbe } = requestFor(options, options.profile).caseOverrides;
+  const { caseOverrides, memory } = options;
+  return {
+    case: options.case,
+    settings: { ...options, ...caseOverrides, ...memory, ...(quotaProbe && { quotaProbe }) },
+  };
+}

@@ -1,0 +1,56 @@
+/**
+ * What a result needs besides passing checks: the situations of `require`, and a fault of each
+ * nemesis that the user has named. Runs, soaks and scenarios are unknown without them.
+ */
+
+import { type Counters, totalOf } from '../../checker/counters.ts';
+import type { FaultCounters } from '../../checker/rows/faults.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { provocationAsFlags } from '../../reports/summary/situations.ts';
+import { joined } from '../../reports/terminal/terminal.ts';
+import {
+  type Provocation,
+  SITUATIONS,
+  type SituationCounts,
+  type SituationName,
+} from '../../rules/situations.ts';
+import { WRITTEN_FAULTS } from '../settings/named-faults.ts';
+import { type AdvisedRun, provocationFor } from '../settings/provocation.ts';
+
+/** Why a result lacks required situations, with advice; undefined if all of them arose. */
+export function describeMissingSituations(
+  required: readonly SituationName[],
+  counts: SituationCounts,
+  run: AdvisedRun,
+  format: (provoke: Provocation) => string = provocationAsFlags,
+): string | undefined {
+  const each = required
+    .filter((name) => !counts[name])
+    .map((name) => {
+      const needs = format(provocationFor(name, run)) || 'more time or other seeds';
+      return `${name} (${SITUATIONS[name].text}), which needs ${needs}`;
+    });
+  return each.length === 0 ? undefined : `required, but never arose: ${each.join('; ')}`;
+}
+
+/**
+ * Why a result lacks faults that the user has named; undefined if each nemesis acted.
+ *
+ * @param faults those of a single run, which say why they had no effect
+ */
+export function describeIdleNemeses(
+  required: readonly string[],
+  { faults: counters }: Counters,
+  faults: readonly FaultRecord[] = [],
+): string | undefined {
+  const { byNemesis = {} } = (counters ?? {}) as Partial<FaultCounters>;
+  const lines = required.map((name) => {
+    if (name === WRITTEN_FAULTS) return totalOf(byNemesis) === 0 && IDLE_PLAN;
+    const { note } = faults.find((one) => one.nemesis === name && one.note !== '') ?? {};
+    return !byNemesis[name] && `${name} never acted: ${note ?? IDLE_NEMESIS}`;
+  });
+  return joined(lines, '; ') || undefined;
+}
+
+const IDLE_NEMESIS = 'give it more time or more nodes, or leave it out';
+const IDLE_PLAN = 'no fault of the plan acted: change its times, or the events that it waits for';
