@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { MemoryCounters } from '../checker/rows/memory.ts';
 import type { ResultComparison } from '../reports/model/comparison.ts';
+import { countersOf, type RowCounters } from '../reports/model/result-counters.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { memoryCountersOf } from '../reports/wording/panics.ts';
 import { wavetankIn } from '../testing/commands/command-line.ts';
@@ -68,49 +68,38 @@ function killedBelowQuota(statements: readonly RecountedStatement[]): number {
   return statements.filter((one) => one.ending === 'killed' && one.breachUs === undefined).length;
 }
 
-function phrase(words: string, n: number): string {
-  return n === 0 ? '' : `${words} ${n === 1 ? 'once' : `${n} times`}`;
-}
-
 function expectTotals(
   terminal: string,
-  counters: MemoryCounters,
+  { memory: counters, size }: RowCounters,
   all: readonly RecountedStatement[],
 ): void {
   const own = all.filter(({ isVerification }) => isVerification);
   const text = terminal.replace(/\s+/g, ' ');
   const { total } = breachesOf(all);
-  expect(counters.breaches).toMatchObject(breachesOf(all));
-  expect(counters.verification).toMatchObject(breachesOf(own));
+  expect(counters?.breaches).toMatchObject(breachesOf(all));
+  expect(counters?.verification).toMatchObject(breachesOf(own));
   expect(text).toContain(`${total === 0 ? 'no' : total} quota breach`);
-  expect(text.includes('outgrew its quota')).toBe(breachesOf(own).total > 0);
-  expect(text).toContain(phrase('it spilled', times(own, 'spilled')));
-  expect(text).toContain(phrase('was cancelled', breachesOf(own).cancelled));
-  expect(text).toContain(phrase("was killed by the server's limit", killedBelowQuota(own)));
-  expect(text).toContain(phrase('panicked', times(own, 'panicked')));
+  const { spilled = 0, cancelled = 0, panicked = 0 } = size?.endings ?? {};
+  expect({ spilled, cancelled, panicked }).toEqual({
+    spilled: times(own, 'spilled'),
+    cancelled: times(own, 'cancelled') + times(own, 'killed'),
+    panicked: times(own, 'panicked'),
+  });
+  expect(text.includes('The query that sums all balances')).toBe(
+    spilled + cancelled + panicked > 0,
+  );
 }
 
-function expectFirstEvents(
-  terminal: string,
-  report: RunReport,
-  own: readonly RecountedStatement[],
-): void {
+function expectFirstEvents(report: RunReport, own: readonly RecountedStatement[]): void {
   const { first = {} } = memoryCountersOf(report.summary) ?? {};
   const breach = own.find(({ breachUs }) => breachUs !== undefined);
   const spill = own.find(({ ending }) => ending === 'spilled');
   const failure = own.find(({ ending }) => ending === 'cancelled' || ending === 'panicked');
-  const events = [
-    [first.breach, breach, 'outgrew its quota'],
-    [first.spill, spill, 'first spill'],
-    [first.cancel, failure, failure?.ending === 'panicked' ? 'first panic' : 'first cancellation'],
-  ] as const;
-  for (const [stated, recounted, words] of events) {
-    expect(stated?.rows, words).toBe(recounted?.rows);
-    if (recounted === undefined) continue;
-    const isRepeated = words === 'first spill' && recounted.rows === breach?.rows;
-    const size = isRepeated ? 'the same size' : `${recounted.rows.toLocaleString('en')} rows`;
-    expect(terminal).toContain(`${words} at ${size}`);
-  }
+  expect([first.breach?.rows, first.spill?.rows, first.cancel?.rows]).toEqual([
+    breach?.rows,
+    spill?.rows,
+    failure?.rows,
+  ]);
   // A sort or an aggregation logs its spill when it begins to write, which is a little later.
   expect(Math.abs((first.breach?.atUs ?? 0) - (breach?.breachUs ?? 0))).toBeLessThan(100_000);
 }
@@ -139,8 +128,8 @@ async function expectTrueRun(flags: readonly string[]): Promise<RecountedStateme
   const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8')) as RunReport;
   const all = recountStatements(folder, QUOTA_BYTES);
   const own = all.filter(({ isVerification }) => isVerification);
-  expectTotals(stdout, memoryCountersOf(report.summary) as MemoryCounters, all);
-  expectFirstEvents(stdout, report, own);
+  expectTotals(stdout, countersOf(report.summary), all);
+  expectFirstEvents(report, own);
   expectCharts(report, own);
   return all;
 }
@@ -192,7 +181,7 @@ test('a soak adds up its seeds, and a comparison of two has the same figures', a
     );
     const [soak = ''] = folderOf('soak.json');
     const report = JSON.parse(readFileSync(join(soak, 'summary.json'), 'utf8'));
-    expectTotals(stdout, report.counters.memory, all);
+    expectTotals(stdout, report.counters, all);
     nights.push({ soak, ...breachesOf(all) });
   }
   const folders = nights.map(({ soak }) => soak);

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { describeGrowth } from '../rows/memory.ts';
 import { countPressure, sessionPanicsIn, verificationEndings } from './pressure-counts.ts';
 import type { PressureAction, PressureRecord } from './pressure-record.ts';
 import { describeEndings } from './pressure-words.ts';
@@ -43,31 +42,11 @@ test('only a statement that reached its own quota is a breach', () => {
 });
 
 test('the first spill, breach and cancellation are those that the size of the table caused', () => {
-  expect(describeGrowth(countPressure(GROWING, [], true))).toEqual([
-    'the verification outgrew its quota at 6,000 rows (6 s):',
-    "it spilled 2 times, was cancelled once, and was killed by the server's limit once",
-    'first spill at 5,000 rows (5 s)',
-    'first cancellation at 7,000 rows (7 s)',
-  ]);
-});
-
-test('a first spill at the size of the first breach does not repeat that size', () => {
-  expect(describeGrowth(countPressure(GROWING.slice(5), [], true))).toContain(
-    'first spill at the same size',
-  );
-});
-
-test('a verification that has acted only at its soft limit has not outgrown its quota', () => {
-  expect(describeGrowth(countPressure(GROWING.slice(0, 3), [], true))).toEqual([]);
-  expect(describeGrowth(countPressure(GROWING.slice(0, 5), [], true))[0]).toBe(
-    'the verification stayed below its quota:',
-  );
-});
-
-test('a table that is too large from the start does not pass for the limit of its size', () => {
-  expect(describeGrowth(countPressure(GROWING.slice(6), [], true))[0]).toContain(
-    'at 7,000 rows (from the start)',
-  );
+  expect(countPressure(GROWING, [], true).first).toMatchObject({
+    spill: { rows: 5000 },
+    breach: { rows: 6000 },
+    cancel: { rows: 7000 },
+  });
 });
 
 test("a panic at the server's limit is counted, although it is no breach", () => {

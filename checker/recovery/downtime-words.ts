@@ -1,5 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
+import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import type { Target } from '../../nemesis/faults/targets.ts';
 
 export function describeDowntime(seconds: number): string {
   return seconds === 0 ? 'under 0.1 s' : span(seconds * SECOND_US);
@@ -23,6 +25,13 @@ const STATES: Readonly<Record<string, string>> = {
   stall_disk: 'had a stalled disk',
   skew: 'had a skewed clock',
 };
+
+/** `pause pd`, or only `pause` unless it hit nodes of one component. */
+export function kindOfFault({ fault, hit }: FaultRecord, nodes: readonly Target[]): string {
+  const hitNodes = nodes.filter(({ name }) => hit.split(',').includes(name));
+  const [component, ...others] = new Set(hitNodes.map(({ kind }) => kind));
+  return component === undefined || others.length > 0 ? fault : `${fault} ${component}`;
+}
 
 /** `pause pd` as `when PD was paused`. */
 export function describeFaultKind(kind: string): string {

@@ -1,9 +1,11 @@
 /** The downtime of a fault is the longest that a client waited after its injection. */
+
 import { groupBy } from '../../base/group-by.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { Target } from '../../nemesis/faults/targets.ts';
 import { stopsServer } from '../causes/fault-table.ts';
+import { kindOfFault } from './downtime-words.ts';
 import { countDowntime, type DowntimeCounts, downtimeIn } from './merged-downtime.ts';
 import type { Downtime } from './summary.ts';
 import type { Waits } from './waits.ts';
@@ -29,16 +31,10 @@ export function downtimeOf(
       if (isOwn && us > longest.us) longest = { us, serverFaults };
     }
     return {
-      fault: kindOf(record, nodes),
+      fault: kindOfFault(record, nodes),
       overlapped: longest.serverFaults > 1 ? 1 : 0,
       histogram: { [Math.round((10 * longest.us) / SECOND_US)]: 1 },
     };
   };
   return downtimeIn(countDowntime(faults.map(countsOf)));
-}
-
-function kindOf({ fault, hit }: FaultRecord, nodes: readonly Target[]): string {
-  const hitNodes = nodes.filter(({ name }) => hit.split(',').includes(name));
-  const [component, ...others] = new Set(hitNodes.map(({ kind }) => kind));
-  return component === undefined || others.length > 0 ? fault : `${fault} ${component}`;
 }

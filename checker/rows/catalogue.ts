@@ -20,12 +20,14 @@ import { PERFORMANCE } from './performance.ts';
 import { RECOVERY } from './recovery.ts';
 import type { RunCheck } from './run-check.ts';
 import { SCRIPTS } from './scripts.ts';
+import { SIZE } from './size.ts';
 import { WORKLOAD } from './workload.ts';
 
 export const RUN_CHECKS: readonly RunCheck[] = [
   MONEY,
   WORKLOAD,
   MEMORY,
+  SIZE,
   SCRIPTS,
   FAULTS,
   ERRORS,

@@ -9,19 +9,8 @@ import {
   mechanismsIn,
   summarizeMechanisms,
 } from '../quota/mechanism-counts.ts';
-import {
-  countPressure,
-  type PressureCounts,
-  sessionPanicsIn,
-  verificationEndings,
-} from '../quota/pressure-counts.ts';
-import {
-  describeBelowQuota,
-  describeCapacity,
-  describeEndings,
-  describeFirst,
-  hasDrasticEnding,
-} from '../quota/pressure-words.ts';
+import { countPressure, type PressureCounts, sessionPanicsIn } from '../quota/pressure-counts.ts';
+import { describeBelowQuota } from '../quota/pressure-words.ts';
 import { type ResultRow, type RowVerdicts, type RunCheck, verdictRow } from './run-check.ts';
 
 export type MemoryCounters = PressureCounts & {
@@ -48,11 +37,7 @@ export const MEMORY: RunCheck<MemoryCounters> = {
     const stated = verdictRow(verdicts, outcome, all);
     // Without a breach there is no success to claim, and an expected panic is still a panic.
     const row = breaches.total > 0 && panics === 0 ? stated : withoutTick(stated);
-    const lines = [
-      ...row.lines,
-      ...describeGrowth(counters),
-      summarizeMechanisms(counters.mechanisms) ?? [],
-    ].flat();
+    const lines = [...row.lines, summarizeMechanisms(counters.mechanisms) ?? []].flat();
     const details = [
       ...describeBreaches(counters, verdicts),
       ...describeOthers(counters),
@@ -85,21 +70,6 @@ function shareOf(part: number, total: number, words: string): Figure {
 
 function withoutTick(row: Pick<ResultRow, 'verdict' | 'lines'>): typeof row {
   return row.verdict === 'valid' ? { lines: row.lines } : row;
-}
-
-/** What has happened to the ledger's verification, and in a single run at which size. */
-export function describeGrowth(counters: MemoryCounters): string[] {
-  const { verification, ledgers = 1, outgrown = 0, first = {} } = counters;
-  const endings = verificationEndings(counters);
-  if (!verification?.total && !hasDrasticEnding(endings)) return [];
-  const when = first.breach ? ` ${describeFirst(first.breach)}` : '';
-  const where = ledgers > 1 ? ` in ${count(outgrown)} of ${counted(ledgers, 'ledger seed')}` : when;
-  const growth = verification?.total ? `outgrew its quota${where}` : 'stayed below its quota';
-  return [
-    `the verification ${growth}:`,
-    `it ${describeEndings(endings)}`,
-    ...(ledgers > 1 ? [] : describeCapacity(first, endings)),
-  ];
 }
 
 function describeBreaches(

@@ -13,6 +13,7 @@
 
 import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import type { Target } from '../../nemesis/faults/targets.ts';
 import type { Harm } from '../../rules/harm.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type { Label } from '../../rules/label.ts';
@@ -72,6 +73,10 @@ export interface RunFacts {
   readonly operations: Readonly<Record<Op['outcome'], number>>;
   /** Only of the ledger: its committed transfers, and the verifications that returned a total. */
   readonly ledger: { readonly transfers: number; readonly verifications: number } | undefined;
+  /** Only of the ledger: N of the scale 1/N of its memory, and whether the user gave its rows. */
+  readonly size?:
+    | { readonly scale: number; readonly isRequested: boolean; readonly nodes: readonly Target[] }
+    | undefined;
   /** All that were injected, including fault points. */
   readonly faults: readonly FaultRecord[];
   /** Those that took effect, without fault points. */

@@ -12,7 +12,7 @@ import type { RunState } from '../../runner/phases/input-and-result.ts';
 import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { parseJobs } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
-import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
+import { describeCost, rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { type Progress, progressOn, SILENT } from '../../runner/run/progress.ts';
 import { isCutOff, timeLimitOf } from '../../runner/run/time-limit.ts';
 import { warn } from '../../runner/run/warn.ts';
@@ -127,7 +127,11 @@ function reportingToSupervisor(progress: Progress): Progress {
 
 function firstLines(options: RunOptions): string[] {
   const note = targetOf(options).isSimulated ? noteOnIssueCommand(options) : undefined;
-  return [`${portable(options).case}, seed ${options.seed}`, note ?? []].flat();
+  return [
+    `${portable(options).case}, seed ${options.seed}`,
+    note ?? [],
+    describeCost(options) ?? [],
+  ].flat();
 }
 
 /** Applies `--jobs` to a run. Throws a `UsageError` for a run that has no jobs. */

@@ -68,9 +68,7 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
     sampleResult('4', { ...ledger(5), outcome: 'invalid', check: 'quota.no-panic' }),
   ];
   expect(textOf(...results)).toContain('memory       ✗ a crash or panic in seed 4;');
-  for (const text of [textOf(...results), githubNoteOfSoak(sampleSoakReport(results)).summary]) {
-    expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
-  }
+  expect(sampleSoakReport(results).counters).toMatchObject({ memory: { ledgers: 3, outgrown: 2 } });
 });
 
 test('money is not conserved if a seed lost some after another violation', () => {

@@ -3,17 +3,28 @@ import { scenarioRows } from '../wording/scenario-rows.ts';
 import { VERDICT_SIGN } from '../wording/wording.ts';
 import { markdown } from './github.ts';
 
-/** The scenarios as a Markdown table, with the combinations that did not pass; empty without any. */
+/** The scenarios as a Markdown table, with the combinations that the terminal shows; empty without any. */
 export function scenarioBlock(scenarios: readonly ScenarioResult[] = []): string {
   if (scenarios.length === 0) return '';
-  const rows = scenarioRows(scenarios, ({ verdict }) => verdict !== 'valid').map((row) => {
+  const shown = scenarioRows(scenarios, ({ verdict }) => verdict !== 'valid');
+  const last = (...cells: string[]): string[] =>
+    shown.some((row) => row.verification) ? cells : [];
+  const rows = shown.map((row) => {
     const name = row.isCombination ? `↳ ${markdown(row.name)}` : `**${markdown(row.name)}**`;
     const result = row.problem === '' ? name : `${name}: ${markdown(row.problem)}`;
-    return [VERDICT_SIGN[row.verdict], result, row.seeds, row.operations, row.breaches];
+    const { verdict, seeds, operations, breaches, verification, peak } = row;
+    return [
+      VERDICT_SIGN[verdict],
+      result,
+      seeds,
+      operations,
+      breaches,
+      ...last(verification, peak),
+    ];
   });
   return [
-    ['', 'scenario', 'seeds', 'operations', 'quota breaches'],
-    ['---', '---', '--:', '--:', '---'],
+    ['', 'scenario', 'seeds', 'operations', 'quota breaches', ...last('verification', 'peak')],
+    ['---', '---', '--:', '--:', '---', ...last('---', '--:')],
     ...rows,
   ]
     .map((cells) => `| ${cells.join(' | ')} |`)

@@ -1,6 +1,7 @@
-/** The ledger's verifications, each with when and how it ended. */
+/** The ledger's verifications at full size, each with when and how it ended. */
 
 import type { PressureEnding } from '../../checker/quota/pressure-record.ts';
+import { scaleIn } from '../../checker/rows/size.ts';
 import type { VerificationUsage } from '../model/real-cluster.ts';
 import { countersOf } from '../model/result-counters.ts';
 import type { RunReport } from '../model/run-report.ts';
@@ -20,13 +21,21 @@ const ERRORS = ['panicked', 'cancelled', 'interrupted'] as const;
 export function drawnVerifications(
   report: Pick<RunReport, 'summary' | 'headline' | 'memory' | 'realCluster' | 'verificationUsage'>,
 ): DrawnVerification[] {
-  const { memory } = countersOf(report.summary);
+  const { memory, size } = countersOf(report.summary);
   const breaches = memory?.verification ?? memory?.breaches;
   const [worst = 'cancelled', ...others] = ERRORS.filter((ending) => breaches?.[ending]);
   const panickedAtUs = panickedStatement(report)?.beganUs;
   const usages = report.verificationUsage ?? report.realCluster?.verifications ?? [];
+  const scale = scaleIn(size);
   return usages.map(({ ending, endedUs, ...usage }) => {
-    const drawn = { ...usage, atUs: endedUs ?? usage.atUs };
+    const { quotaBytes, memoryBytes, rows } = usage;
+    const drawn = {
+      ...usage,
+      atUs: endedUs ?? usage.atUs,
+      quotaBytes: scale * quotaBytes,
+      ...(memoryBytes !== undefined && { memoryBytes: scale * memoryBytes }),
+      ...(rows !== undefined && { rows: scale * rows }),
+    };
     if (ending !== 'cancelled' || usage.rows !== undefined) return { ...drawn, endings: [ending] };
     return { ...drawn, endings: usage.atUs === panickedAtUs ? ['panicked'] : [worst, ...others] };
   });

@@ -1,4 +1,5 @@
 import type { Counters } from '../../checker/counters.ts';
+import type { SizeCounters } from '../../checker/quota/size-counts.ts';
 import type { ErrorCounters } from '../../checker/rows/errors.ts';
 import type { FaultCounters } from '../../checker/rows/faults.ts';
 import type { MemoryCounters } from '../../checker/rows/memory.ts';
@@ -25,6 +26,7 @@ export type RowCounters = {
   readonly money?: MoneyCounters;
   readonly workload?: WorkloadCounters;
   readonly memory?: MemoryCounters;
+  readonly size?: SizeCounters;
   readonly faults?: FaultCounters;
   readonly errors?: ErrorCounters;
   readonly recovery?: RecoveryCounts;

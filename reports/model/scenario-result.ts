@@ -1,4 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { SizeCounters } from '../../checker/quota/size-counts.ts';
 
 /** What the seeds of a scenario, or of one of its combinations, have done. */
 export interface ScenarioTotals {
@@ -18,6 +19,8 @@ export interface ScenarioTotals {
   readonly faults: number;
   /** Statements that exceeded a memory limit, and how many of them had each outcome. */
   readonly breaches: Readonly<Record<'total' | 'spilled' | 'cancelled' | 'panicked', number>>;
+  /** Only of the ledger: how its verifications ended, and their peaks at full size. */
+  readonly verification?: Pick<SizeCounters, 'endings' | 'peakBytes' | 'requested'>;
   /** Total virtual time of its seeds. */
   readonly simulatedSeconds: number;
 }

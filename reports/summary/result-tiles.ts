@@ -2,7 +2,7 @@
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultCounters } from '../../checker/rows/faults.ts';
-import { describeGrowth, type MemoryCounters } from '../../checker/rows/memory.ts';
+import type { MemoryCounters } from '../../checker/rows/memory.ts';
 import { describeSums, type MoneyCounters } from '../../checker/rows/money.ts';
 import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
@@ -25,7 +25,7 @@ interface TileCounters {
 
 export interface TiledRows {
   readonly tiles: readonly ResultTile[];
-  /** The lines of the rows that no tile and no chart states. */
+  /** The lines of the rows that no tile states. */
   readonly remarks: readonly ResultRow[];
 }
 
@@ -36,9 +36,7 @@ export function tileRows(rows: readonly ResultRow[], counters: ResultCounters = 
   const remarks = rows.flatMap(({ details: _, ...row }): ResultRow[] => {
     const { name, lines } = row;
     if (!tiles.some((tile) => tile.name === name)) return [row];
-    // The chart of the verifications shows how they have outgrown their quota.
-    const charted = name === 'memory' && all.memory ? describeGrowth(all.memory) : [];
-    return [{ name, lines: lines.slice(1).filter((line) => !charted.includes(line)) }];
+    return [{ name, lines: lines.slice(1) }];
   });
   return { tiles, remarks: remarks.filter(({ lines }) => lines.length > 0) };
 }

@@ -40,9 +40,19 @@ test('six valid hours say in words what was shown, and what was not checked', ()
     memory: {
       breaches,
       verification,
-      ledgers: 1,
-      outgrown: 1,
-      first: { breach: { runs: 1, atUs: 83_000_000, rows: 3022 } },
+    },
+    size: {
+      endings: { completed: 8, spilled: 13, cancelled: 19 },
+      requested: 0,
+      scale: { 1024: 1 },
+      quotaBytes: { [2 ** 30]: 1 },
+      peakBytes: {},
+      fewestRows: { 1780000: 1 },
+      mostRows: { 8000000: 1 },
+      thresholds: {
+        spilled: { rows: { 3090000: 1 }, atStart: 0 },
+        cancelled: { rows: { 5830000: 1 }, atStart: 0 },
+      },
     },
     faults: {
       effective: 63,
@@ -57,8 +67,8 @@ test('six valid hours say in words what was shown, and what was not checked', ()
   expect(textOf(checks, changes).split('\n')).toEqual([
     'money        ✓ conserved in 67,259 transfers',
     'memory       ✓ no session panic in 2,247 quota breaches',
-    '             the verification outgrew its quota at 3,022 rows (1 min 23 s):',
-    '             it spilled 13 times, and was cancelled 19 times',
+    'size         The query that sums all balances spills from about 3 million rows,',
+    '             and is cancelled from about 6 million (quota 1 GiB, scale 1/1024).',
     'faults       63 injected; the longest downtime was 46 s, when PD was paused',
     'recovery     ✓ throughput returned after the faults',
     'not checked  server-limit (needs --server-limit-probe=on);',

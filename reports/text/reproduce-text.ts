@@ -5,7 +5,7 @@ import type { RunSummary } from '../model/run-summary.ts';
 import { framed } from '../terminal/framed.ts';
 import { joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
 import { proseWidth, wrap, wrapCommand } from '../terminal/wrap.ts';
-import { nameOfAction } from '../wording/memory-words.ts';
+import { describePeakMemory, nameOfAction } from '../wording/memory-words.ts';
 import { actionCounts, describePanics } from '../wording/panics.ts';
 import {
   costOf,
@@ -15,14 +15,13 @@ import {
   outcomeOf,
 } from '../wording/reproduction-outcome.ts';
 import { SIMULATED_TIDB } from '../wording/target-wording.ts';
-import { bytes, describeVerifications, signed } from '../wording/wording.ts';
+import { describeVerifications, signed } from '../wording/wording.ts';
 
 /** Table rows for a run that has a result. */
 const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
   cause: ({ cause }) => cause,
   verifications: ({ verifications }) => describeVerifications(verifications),
-  'peak memory': ({ memory }) =>
-    memory === undefined ? '' : `${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`,
+  'peak memory': describePeakMemory,
   actions: (summary) =>
     actionCounts(summary)
       .map(([name, times]) => `${nameOfAction(name)} ${count(times)}`)

@@ -1,6 +1,7 @@
 /** The scenarios of a soak in words, for the terminal, the page and CI. */
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
+import { summarizeSize } from '../../checker/rows/size.ts';
 import type { ScenarioResult, ScenarioTotals } from '../model/scenario-result.ts';
 
 /** `the scenario quotas`, or `6 scenarios`. */
@@ -16,6 +17,12 @@ export interface ScenarioRow {
   readonly seeds: string;
   readonly operations: string;
   readonly breaches: string;
+  /** The values of a combination, by their keys. */
+  readonly values: Readonly<Record<string, string>>;
+  /** What became of the ledger's verification, if that is the subject of its matrix; else empty. */
+  readonly verification: string;
+  /** Its highest memory, at full size. */
+  readonly peak: string;
   /** Why it did not pass; empty if it did. */
   readonly problem: string;
 }
@@ -23,7 +30,7 @@ export interface ScenarioRow {
 /**
  * A row for each scenario, and below it one for each combination of its matrix.
  *
- * @param isShown selects the combinations
+ * @param isShown selects the combinations of a matrix that is not about the verification
  */
 export function scenarioRows(
   scenarios: readonly ScenarioResult[],
@@ -31,11 +38,23 @@ export function scenarioRows(
 ): ScenarioRow[] {
   return scenarios.flatMap((scenario) => {
     const parts = scenario.combinations.filter(({ values }) => Object.keys(values).length > 0);
+    const isCompared = comparesVerifications(scenario);
+    const shown = isCompared ? parts : parts.filter(isShown);
     return [
       rowOf(scenario.name, scenario, false),
-      ...parts.filter(isShown).map((one) => rowOf(describeValues(one.values), one, true)),
+      ...shown.map((one) => ({
+        ...rowOf(describeValues(one.values), one, true),
+        values: one.values,
+        ...(isCompared && one.verification && summarizeSize(one.verification)),
+      })),
     ];
   });
+}
+
+/** The user has given the rows of the table, or a matrix has passed although its query has not. */
+function comparesVerifications({ verification }: ScenarioResult): boolean {
+  const { requested = 0, endings: { cancelled = 0, panicked = 0 } = {} } = verification ?? {};
+  return requested + cancelled + panicked > 0;
 }
 
 /** `memory.quota 4MB, memory.oom-action log`. */
@@ -51,6 +70,9 @@ function rowOf(name: string, totals: ScenarioTotals, isCombination: boolean): Sc
     verdict,
     name,
     isCombination,
+    values: {},
+    verification: '',
+    peak: '',
     seeds: count(seeds),
     operations: count(operations),
     breaches: describeBreaches(totals),

@@ -28,9 +28,13 @@ function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
   const hasDowntime = waits && effectiveFaults.length > 0 && !waitsByDesign(options);
   const hasLedger = capabilitiesOf(options.case).verifiesTransfers;
   const ledger = { transfers: tally.transfers, verifications: tally.verifications.ok };
+  // Real servers have the memory that they report, whatever the scale of their load.
+  const scale = result.ofServers ? 1 : options.scaleDenominator;
+  const size = { scale, isRequested: options.caseOverrides.rows !== undefined, nodes };
   return {
     operations: tally.operations,
     ledger: hasLedger ? ledger : undefined,
+    size: hasLedger ? size : undefined,
     faults,
     effectiveFaults,
     nemeses:

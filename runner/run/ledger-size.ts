@@ -1,5 +1,6 @@
 import { count } from '../../base/counted.ts';
 import { formatFlags } from '../../base/format-command.ts';
+import { formatRoughBytes, formatRows } from '../../base/full-size.ts';
 import { formatSize } from '../../base/size.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
@@ -9,6 +10,20 @@ import type { RunOptions } from '../settings/options.ts';
 import { sizeFactorOf } from '../settings/production-sizes.ts';
 import { targetOf } from '../settings/target.ts';
 import { memoryForRun } from './resources.ts';
+
+/** What the table of `--rows` will cost; undefined without that setting. */
+export function describeCost(options: RunOptions): string | undefined {
+  const { caseOverrides, scaleDenominator } = options;
+  if (caseOverrides.rows === undefined) return undefined;
+  const { isSimulated, rowBytes } = targetOf(options);
+  const loaded = loadedRows(ledgerOptions(options));
+  const memory = `about ${formatRoughBytes(loaded * rowBytes)} of memory`;
+  const rows = `${formatRows(loaded * scaleDenominator)} rows`;
+  if (!isSimulated) return `${rows} will be inserted, and checking them needs ${memory}`;
+  const model =
+    scaleDenominator > 1 ? ` are ${count(loaded)} at scale 1/${scaleDenominator}, which` : '';
+  return `${rows}${model} need ${memory}`;
+}
 
 /** Throws a `UsageError` for a ledger whose table the run could not hold. */
 export function rejectOversizedLedger(options: RunOptions, freeBytes?: number): void {

@@ -45,9 +45,14 @@ export async function startCost(program: string): Promise<Figures> {
   };
 }
 
-async function usageOf(name: string, program: string, words: string): Promise<Figures> {
+export async function usageOf(
+  name: string,
+  program: string,
+  words: string,
+  seed = [`--seed=${FIRST_SEED}`],
+): Promise<Figures> {
   const cwd = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
-  const args = [USAGE_HOOK, program, ...words.split(' '), `--seed=${FIRST_SEED}`, '--quiet'];
+  const args = [USAGE_HOOK, program, ...words.split(' '), ...seed, '--quiet'];
   const { stderr } = await execa(process.execPath, args, { cwd });
   rmSync(cwd, { recursive: true });
   const usages = (stderr.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));

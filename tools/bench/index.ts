@@ -32,6 +32,7 @@ const ON_REQUEST: readonly string[] = [
   'long-30h-tipocket',
   'long-100h',
   'long-start-seeds',
+  'long-start-sizes',
   'long-local',
   'long-fitted',
   'long-defects',

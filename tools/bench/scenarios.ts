@@ -30,6 +30,7 @@ import { tryLaws } from './laws/index.ts';
 import { localRun } from './local-run.ts';
 import { longRun, TIPOCKET_ONLY } from './long-run.ts';
 import { manyScenarios } from './many-scenarios.ts';
+import { startSizes, upgradeCost } from './production-sizes.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
 import { checkingCost } from './timestamp-cost.ts';
 
@@ -79,6 +80,8 @@ export const SCENARIOS = {
   'long-scenarios': () => manyScenarios(builtFile('cli.js')),
   'long-start': () => startCost(builtFile('cli.js')),
   'long-start-seeds': startSeeds,
+  'long-start-sizes': () => startSizes(builtFile('cli.js')),
+  'long-upgrade': () => upgradeCost(builtFile('cli.js')),
   'long-aged-3h': loadedAgainstGrown,
   'long-aged-30h': lateTransfers,
   'long-load-30h': () => loadCost(30),

@@ -3,6 +3,8 @@ import { useMemo } from 'preact/hooks';
 import { count } from '../../../base/counted.ts';
 import { totalOf } from '../../../checker/counters.ts';
 import { mechanismsIn } from '../../../checker/quota/mechanism-counts.ts';
+import { scaleIn } from '../../../checker/rows/size.ts';
+import { countersOf } from '../../model/result-counters.ts';
 import { memoryCountersOf } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
@@ -55,7 +57,9 @@ function Actions({ report, view }: Run): JSX.Element | null {
     ({ name, value }) => name === 'quota-probe' && value === 'on',
   );
   const others = hasProbe ? '; one client lowers its own, to exceed it on purpose' : '';
-  const hint = `A statement can take several. Most have a quota of ${bytes(quota)}${others}.`;
+  const scale = scaleIn(countersOf(summary).size);
+  const scaled = scale > 1 ? ` in this model, which is ${bytes(scale * quota)} at full size` : '';
+  const hint = `A statement can take several. Most have a quota of ${bytes(quota)}${scaled}${others}.`;
   return (
     <Card title="Quota actions" hint={hint}>
       <p>

@@ -1,10 +1,13 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { count, counted } from '../../../base/counted.ts';
+import { counted } from '../../../base/counted.ts';
+import { formatRows, roughly } from '../../../base/full-size.ts';
 import { clock } from '../../../base/virtual-time.ts';
+import { scaleIn } from '../../../checker/rows/size.ts';
 import { stagesOf, verificationStages } from '../../drawing/memory-growth.ts';
 import { drawnVerifications } from '../../drawing/verifications.ts';
 import type { MemoryReport } from '../../model/memory-report.ts';
+import { countersOf } from '../../model/result-counters.ts';
 import { describePanics, memoryCountersOf, PANIC } from '../../wording/panics.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { Run } from '../open-run.ts';
@@ -30,6 +33,7 @@ export function Panics({ report, view, memory }: Run & { memory: MemoryReport })
   }, [memory]);
   const { total = 0 } = counters?.breaches ?? {};
   const first = isOfVerification ? counters?.first : undefined;
+  const scale = scaleIn(countersOf(report.summary).size);
   const panics = describePanics(report.summary);
   const title = (
     <span class="invalid">
@@ -44,14 +48,17 @@ export function Panics({ report, view, memory }: Run & { memory: MemoryReport })
         <button type="button" class="time" onClick={() => view.moveTo(atUs)}>
           {clock(atUs)}
         </button>
-        {rows !== undefined && `, with ${count(rows)} rows`}
+        {rows !== undefined && `, with about ${formatRows(roughly(scale * rows))} rows`}
       </span>
     ),
   );
   const hint = panics && total > 0 && `in ${counted(total, 'quota breach')}`;
   return (
     <Card id="panics" title={title} hint={hint}>
-      <p>{stages}</p>
+      <p>
+        {stages}
+        {first && scale > 1 && <span class="soft"> (at full size; scale 1/{scale})</span>}
+      </p>
       {view.whole.toUs >= LEAST_LEVELS * memory.levelUs && (
         <Chart spec={spec} report={report} view={whole} />
       )}

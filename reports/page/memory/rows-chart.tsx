@@ -2,7 +2,9 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { count } from '../../../base/counted.ts';
-import type { FirstEvents } from '../../../checker/quota/pressure-counts.ts';
+import { formatRows } from '../../../base/full-size.ts';
+import type { SizeCounters } from '../../../checker/quota/size-counts.ts';
+import { describeThreshold, thresholdsIn } from '../../../checker/rows/size.ts';
 import type { DrawnVerification } from '../../drawing/verifications.ts';
 import { bytes } from '../../wording/wording.ts';
 import { useWidth } from '../parts/use-width.ts';
@@ -16,15 +18,14 @@ import {
 } from './memory-charts.ts';
 
 const NAME = 'Peak memory of each verification, by the rows of its table';
-/** Layout in pixels. Each first event has a line of text above the marks. */
+/** Layout in pixels. Each threshold has a line of text above the marks. */
 const [LINE_HEIGHT, BOTTOM] = [14, 28];
 const VALUE_TICKS = 4;
 
 interface RowsChartProps {
   readonly verifications: readonly DrawnVerification[];
-  readonly first: FirstEvents;
-  /** What to call the first failure. */
-  readonly failure: string;
+  /** Absent in the report of an earlier release. */
+  readonly size: SizeCounters | undefined;
   readonly height: number;
 }
 
@@ -33,15 +34,11 @@ export function hasRowsAxis(verifications: readonly DrawnVerification[]): boolea
   return (verifications.at(-1)?.rows ?? 0) > (verifications[0]?.rows ?? Infinity);
 }
 
-export function RowsChart({ verifications, first, failure, height }: RowsChartProps): JSX.Element {
+export function RowsChart({ verifications, size, height }: RowsChartProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
   const { marks, quotas } = useMemo(() => verificationMarks(verifications), [verifications]);
-  const events = [
-    ['first spill', first.spill?.rows],
-    ['first breach', first.breach?.rows],
-    [`first ${failure}`, first.cancel?.rows],
-  ].filter((event): event is [string, number] => event[1] !== undefined);
+  const events = size ? thresholdLabels(size) : [];
   const sizes = verifications.map(({ rows = 0 }) => rows);
   const values = [...marks.flatMap(({ points }) => points.map(({ value }) => value)), ...quotas];
   const scale = new RowsScale(
@@ -73,7 +70,7 @@ export function RowsChart({ verifications, first, failure, height }: RowsChartPr
         y={scale.y(value)}
         style={{ fill: `var(${colour})` }}
       >
-        <title>{`${count(rows)} rows: ${bytes(value)}`}</title>
+        <title>{`${formatRows(rows)} rows: ${bytes(value)}`}</title>
         {symbol}
       </text>
     )),
@@ -101,6 +98,13 @@ export function RowsChart({ verifications, first, failure, height }: RowsChartPr
       </svg>
     </div>
   );
+}
+
+function thresholdLabels(size: SizeCounters): (readonly [label: string, rows: number])[] {
+  return thresholdsIn(size).map(([ending, threshold]) => [
+    describeThreshold(ending, threshold, ' rows'),
+    Number(Object.keys(threshold.rows)[0]),
+  ]);
 }
 
 /** Maps rows and bytes to pixels. */
@@ -160,13 +164,18 @@ function axes(scale: RowsScale): JSX.Element[] {
     )),
     ...multiplesOf(rowStep, fewest, most).map((rows) => (
       <text class="soft" x={scale.x(rows)} y={bottom + 18} text-anchor="middle">
-        {count(rows)}
+        {formatTick(rows)}
       </text>
     )),
     <text class="soft" x={0} y={bottom + 18}>
       rows
     </text>,
   ];
+}
+
+/** The ticks of a table that has hardly grown differ only in their later digits. */
+function formatTick(rows: number): string {
+  return rows < 1e6 ? count(rows) : `${rows / 1e6}M`;
 }
 
 function multiplesOf(step: number, from: number, to: number): number[] {
@@ -182,7 +191,7 @@ function eventLine(scale: RowsScale, name: string, rows: number, line: number): 
     <g>
       <line x1={x} x2={x} y1={y - 10} y2={scale.bottom} stroke="var(--line)" />
       <text class="outside" x={x + (isLeft ? -5 : 5)} y={y} text-anchor={isLeft ? 'end' : 'start'}>
-        {`${name}: ${count(rows)} rows`}
+        {name}
       </text>
     </g>
   );

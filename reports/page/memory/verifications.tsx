@@ -3,9 +3,9 @@ import { useMemo, useState } from 'preact/hooks';
 import { count } from '../../../base/counted.ts';
 import { totalOf } from '../../../checker/counters.ts';
 import { verificationEndings } from '../../../checker/quota/pressure-counts.ts';
-import { describeGrowth } from '../../../checker/rows/memory.ts';
+import { describeSize } from '../../../checker/rows/size.ts';
 import { drawnVerifications } from '../../drawing/verifications.ts';
-import { memoryCountersOf } from '../../wording/panics.ts';
+import { countersOf } from '../../model/result-counters.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
@@ -38,10 +38,8 @@ export function Verifications({ id, axis, report, view }: VerificationsProps): J
   const toUs = Math.min(view.whole.toUs, 1.04 * (spec?.atUs.at(-1) || view.whole.toUs));
   const own = useMemo(() => new View({ fromUs: 0, toUs }, view.cursor), [view]);
   if (spec === undefined) return null;
-  const counters = memoryCountersOf(report.summary);
-  const endings = verificationEndings(counters ?? {});
-  const [growth, ...consequences] = counters ? describeGrowth(counters) : [];
-  const all = totalOf(endings);
+  const { memory, size } = countersOf(report.summary);
+  const all = totalOf(verificationEndings(memory ?? {}));
   const hint =
     verifications.length < all && `${count(verifications.length)} of ${count(all)} drawn`;
   const hasRows = hasRowsAxis(verifications);
@@ -53,27 +51,16 @@ export function Verifications({ id, axis, report, view }: VerificationsProps): J
   return (
     <Card
       id={id}
-      title={titleOf(counters?.verification?.total)}
+      title="How large a table fits the memory quota"
       hint={hint}
       tools={hasRows && tools}
     >
-      {growth && <p>{`T${growth.slice(1)} ${consequences.join('; ')}.`}</p>}
+      {size && <p>{describeSize(size).join(' ')}</p>}
       {hasRows && chosen === 'rows' ? (
-        <RowsChart
-          verifications={verifications}
-          first={counters?.first ?? {}}
-          failure={endings.panicked ? 'panic' : 'cancellation'}
-          height={HEIGHT}
-        />
+        <RowsChart verifications={verifications} size={size} height={HEIGHT} />
       ) : (
         <Chart spec={spec} report={report} view={own} />
       )}
     </Card>
   );
-}
-
-function titleOf(breaches: number | undefined): string {
-  const subject = 'The query that sums all balances';
-  if (breaches === undefined) return subject;
-  return `${subject} ${breaches > 0 ? 'grew into' : 'stayed within'} its quota`;
 }

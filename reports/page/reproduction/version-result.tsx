@@ -3,8 +3,8 @@ import { useMemo } from 'preact/hooks';
 import { clockMs } from '../../../base/virtual-time.ts';
 import type { ReproductionPicture } from '../../drawing/page-data.ts';
 import type { ColumnResult } from '../../model/reproduction.ts';
+import { describePeakMemory } from '../../wording/memory-words.ts';
 import { describePanics } from '../../wording/panics.ts';
-import { bytes } from '../../wording/wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
 import { endingsChart } from '../memory/memory-charts.ts';
@@ -57,7 +57,7 @@ export function VersionResult({ column, picture, view, reach }: VersionResultPro
       </p>
       {memory && (
         <p class="soft">
-          Peak memory {bytes(memory.peakTracked)}, quota {bytes(memory.quota)}
+          Peak memory {describePeakMemory(summary)}
           {panics && ['; ', <b class="invalid">{panics}</b>]}
         </p>
       )}

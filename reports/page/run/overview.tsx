@@ -24,7 +24,9 @@ const HEIGHT = 265;
 export function Overview(run: Run): JSX.Element {
   const { report } = run;
   const { summary, contract, commands } = report;
-  const { tiles, remarks } = tileRows(rowsOfRun(report), summary.counters);
+  // The chart of the verifications has the row about their size as its caption.
+  const rows = rowsOfRun(report).filter(({ name }) => name !== 'size' || !hasVerifications(report));
+  const { tiles, remarks } = tileRows(rows, summary.counters);
   const { breaches, verification } = countersOf(summary).memory ?? {};
   const [next] = commands;
   return (

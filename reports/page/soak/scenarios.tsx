@@ -24,9 +24,10 @@ export function Scenarios({ scenarios, running }: SoakPageData): JSX.Element | n
       isPending: running !== undefined && row.verdict !== 'invalid',
     })),
   );
+  const columns = rows.some((row) => row.verification) ? WITH_VERIFICATION : COLUMNS;
   return (
     <Card id="scenarios" title="Scenarios">
-      <Table class="stack" columns={COLUMNS} rows={rows} />
+      <Table class="stack" columns={columns} rows={rows} />
     </Card>
   );
 }
@@ -54,4 +55,11 @@ const COLUMNS: Columns<Row> = [
   ['seeds', 'num', ({ seeds }) => seeds],
   ['operations', 'num', ({ operations }) => operations],
   ['quota breaches', 'tight', ({ breaches }) => breaches],
+];
+
+const WITH_VERIFICATION: Columns<Row> = [
+  ...COLUMNS.slice(0, 2),
+  ['verification', 'tight', ({ verification }) => verification && <b>{verification}</b>],
+  ['peak', 'tight', ({ peak }) => peak && `peak ${peak}`],
+  ...COLUMNS.slice(2),
 ];

@@ -7,6 +7,7 @@
 import { sum } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
 import { addCounters } from '../../../checker/counters.ts';
+import type { SizeCounters } from '../../../checker/quota/size-counts.ts';
 import type { FaultCounters } from '../../../checker/rows/faults.ts';
 import type { MemoryCounters } from '../../../checker/rows/memory.ts';
 import type { MoneyCounters } from '../../../checker/rows/money.ts';
@@ -155,6 +156,7 @@ interface RowCounters {
   readonly workload?: WorkloadCounters;
   readonly faults?: FaultCounters;
   readonly memory?: MemoryCounters;
+  readonly size?: SizeCounters;
 }
 
 function resultOf(
@@ -185,8 +187,13 @@ function resultOf(
     operations: (sums.money?.transfers ?? 0) + (sums.workload?.operations ?? 0),
     faults: sums.faults?.effective ?? 0,
     breaches: { total, spilled, cancelled, panicked },
+    ...(sums.size && { verification: verificationOf(sums.size) }),
     simulatedSeconds: sumOf(all, 'simulatedSeconds'),
   };
+}
+
+function verificationOf({ endings, peakBytes = {}, requested }: SizeCounters) {
+  return { endings, peakBytes, requested };
 }
 
 function sumOf(

@@ -1,0 +1,159 @@
+import { count } from '../../base/counted.ts';
+import { formatBytes, formatRoughBytes, formatRows, roughly } from '../../base/full-size.ts';
+import { totalOf } from '../counters.ts';
+import type { Histogram } from '../figures.ts';
+import { describeEndings, formatTimes } from '../quota/pressure-words.ts';
+import {
+  countSizes,
+  LEAST_GROWTH,
+  type SizeCounters,
+  type SizeEnding,
+  type Threshold,
+} from '../quota/size-counts.ts';
+import { describeFaultKind, kindOfFault } from '../recovery/downtime-words.ts';
+import type { RunCheck } from './run-check.ts';
+
+const QUERY = 'The query that sums all balances';
+
+const PRESENT = { spilled: 'spills', cancelled: 'is cancelled', panicked: 'panics' } as const;
+const PAST = {
+  completed: 'completed in memory',
+  spilled: 'spilled',
+  cancelled: 'was cancelled',
+  panicked: 'panicked',
+} as const;
+
+const WORST_FIRST = ['panicked', 'cancelled', 'spilled'] as const;
+
+/** How large a table the ledger's verification can sum, in the numbers of production. */
+export const SIZE: RunCheck<SizeCounters> = {
+  name: 'size',
+  start: () => ({
+    count: ({ size, pressure, effectiveFaults: faults }) =>
+      size &&
+      countSizes({
+        ...size,
+        pressure,
+        faults,
+        kindOfFault: (fault) => kindOfFault(fault, size.nodes),
+      }),
+  }),
+  describe(counters, { runs }) {
+    const { requested, endings } = counters;
+    const lines = describeSize(counters, runs);
+    const isOfInterest = requested > 0 || totalOf(endings) > (endings.completed ?? 0);
+    return { row: isOfInterest ? { lines } : { lines: [], details: lines } };
+  },
+  figures: () => [],
+};
+
+/** Whole sentences. Seeds with different quotas or scales have no size in common. */
+export function describeSize(counters: SizeCounters, runs = 1): string[] {
+  const { scale, quotaBytes, endings } = counters;
+  const isUniform =
+    runs === 1 || (valuesOf(scale).length === 1 && valuesOf(quotaBytes).length === 1);
+  if (!isUniform) return [`${QUERY} ${describeOutcome(counters)}.`];
+  const thresholds = thresholdsIn(counters, runs).map(([ending, threshold], i) =>
+    describeThreshold(ending, threshold, i === 0 ? ' rows' : ''),
+  );
+  // In a soak, the threshold of the other seeds would hide the failures of a seed that has none.
+  const hidesFailures =
+    runs > 1 &&
+    (['cancelled', 'panicked'] as const).some(
+      (ending) => endings[ending] && totalOf(counters.thresholds?.[ending]?.rows) < runs,
+    );
+  const early = runs === 1 ? describeEarly(counters) : [];
+  if (thresholds.length === 0 || hidesFailures) {
+    const { peak } = summarizeSize(counters);
+    const facts = describeFacts(counters, peak && `peak ${peak}`);
+    const outcome = describeOutcome(counters);
+    return [`${QUERY} ${outcome}, ${describeTable(counters)}${facts}.`, ...early];
+  }
+  return [`${QUERY} ${thresholds.join(', and ')}${describeFacts(counters)}.`, ...early];
+}
+
+/** The thresholds that every run has, the mildest first. */
+export function thresholdsIn(
+  { thresholds = {} }: SizeCounters,
+  runs = 1,
+): (readonly [keyof typeof PRESENT, Threshold])[] {
+  return (['spilled', 'cancelled', 'panicked'] as const).flatMap((ending) => {
+    const threshold = thresholds[ending];
+    return threshold && totalOf(threshold.rows) === runs ? [[ending, threshold] as const] : [];
+  });
+}
+
+/** `spills from about 3 million rows`. If the table began that large, the threshold lies below. */
+export function describeThreshold(
+  ending: keyof typeof PRESENT,
+  { rows, atStart }: Threshold,
+  unit: string,
+): string {
+  const size = describeRange(valuesOf(rows).map(roughly));
+  return `${PRESENT[ending]} ${atStart > 0 ? 'already at' : 'from'} about ${size}${unit}`;
+}
+
+/** A failure outranks a spill. One that is within the rounding of its threshold says nothing new. */
+function describeEarly({ early = {}, thresholds = {} }: SizeCounters): string[] {
+  for (const ending of WORST_FIRST) {
+    const { times = 0, rows, faults = {} } = early[ending] ?? {};
+    const [size] = valuesOf(rows).map(roughly);
+    const [threshold] = valuesOf(thresholds[ending]?.rows).map(roughly);
+    if (size === undefined || size === threshold) continue;
+    const where = `${times === 1 ? '' : 'first '}at about ${formatRows(size)} rows`;
+    const parts = [formatTimes(times), where, ...Object.keys(faults).map(describeFaultKind)];
+    return [`${threshold ? 'Before that, it' : 'It'} ${PAST[ending]} ${parts.join(', ')}.`];
+  }
+  return [];
+}
+
+/** `at 50 million rows`. */
+function describeTable({ fewestRows, mostRows }: SizeCounters): string {
+  const [fewest = 0, most = 0] = [valuesOf(fewestRows)[0], valuesOf(mostRows).at(-1)];
+  return `at ${describeRange(most < LEAST_GROWTH * fewest ? [fewest] : [fewest, most])} rows`;
+}
+
+/** `3 million`, or `3 million to 4 million`. */
+function describeRange(sorted: readonly number[]): string {
+  const ends = [sorted[0] ?? 0, sorted.at(-1) ?? 0].map(formatRows);
+  return [...new Set(ends)].join(' to ');
+}
+
+function describeOutcome({ endings }: SizeCounters): string {
+  const [only, ...others] = Object.keys(endings) as SizeEnding[];
+  if (only === undefined || others.length > 0) return describeEndings(endings, PAST);
+  return `${PAST[only]} ${endings[only] === 1 ? 'once' : 'every time'}`;
+}
+
+/** ` (quota 1 GiB, scale 1/1024)`. */
+function describeFacts({ quotaBytes, scale }: SizeCounters, ...others: string[]): string {
+  const quotas = valuesOf(quotaBytes);
+  const [least = 0, most = 0] = [quotas[0], quotas.at(-1)];
+  const quota = [...new Set([least, most].map(formatBytes))].join(' to ');
+  const scales = valuesOf(scale).filter((denominator) => denominator > 1);
+  const facts = [...others, most > 0 && `quota ${quota}`, ...scales.map((n) => `scale 1/${n}`)];
+  const text = facts.filter(Boolean).join(', ');
+  return text && ` (${text})`;
+}
+
+/** For a table: the worst ending, as in `cancelled 3 of 5`, and the highest peak if it is known. */
+export function summarizeSize({ endings, peakBytes }: Pick<SizeCounters, 'endings' | 'peakBytes'>) {
+  const worst = WORST_FIRST.find((ending) => endings[ending]) ?? 'completed';
+  const [times = 0, all] = [endings[worst], totalOf(endings)];
+  const highest = valuesOf(peakBytes).at(-1);
+  return {
+    verification: times === all ? worst : `${worst} ${count(times)} of ${count(all)}`,
+    peak: highest === undefined ? '' : formatRoughBytes(highest),
+  };
+}
+
+/** N of the scale 1/N of one run. The figures of an earlier release are taken as they are. */
+export function scaleIn(counters: SizeCounters | undefined): number {
+  return valuesOf(counters?.scale)[0] ?? 1;
+}
+
+function valuesOf(histogram: Histogram = {}): number[] {
+  return Object.keys(histogram)
+    .map(Number)
+    .sort((a, b) => a - b);
+}
