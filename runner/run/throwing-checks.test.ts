@@ -121,7 +121,11 @@ test('every check of the catalogue is unknown if it throws', async () => {
   const results: CheckResult[] = [];
   // Every check takes this last step.
   breakMethod(CheckCollector, 'outcome');
-  results.push(...(await smallRun({ onCancel: 'fail' })), ...resultsOutsideRuns(), new HealingJudge().result());
+  results.push(
+    ...(await smallRun({ onCancel: 'fail' })),
+    ...resultsOutsideRuns(),
+    new HealingJudge().result(),
+  );
   results.push(
     ...(await runInMemory({ runTimeUs: SECOND_US }, drain, PLAN, undefined, 'bank')).result.checks,
   );
