@@ -12,7 +12,7 @@ const MINUTE_US = 60 * SECOND_US;
 function runLedger(settings: Settings = {}): Promise<RunInMemory> {
   const load = { accounts: 60, concurrency: 2, transfersPerSecond: 0.5, intervalUs: MINUTE_US };
   return runInMemory(
-    { ...load, pd: 1, runTimeUs: 12 * MINUTE_US, nemeses: [], ...settings },
+    { ...load, pd: 1, runTimeUs: 14 * MINUTE_US, nemeses: [], ...settings },
     drain,
   );
 }

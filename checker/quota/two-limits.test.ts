@@ -8,9 +8,11 @@ import { QuotaChecker } from './quota-checker.ts';
 
 /**
  * The join reads both tables at once, and ends only when both reads have. The small table arrives
- * after 0.4 s, and the large one after 2 s, which is before its reader polls for a kill.
+ * after 0.4 s, and the large one after 2 s, which is before its reader polls for a kill. The
+ * aggregation holds some memory in between, so that the server limit finds a victim.
  */
-const JOIN = 'SELECT /*+ HASH_JOIN(small, large) */ * FROM small LEFT JOIN large USING (v)';
+const JOIN = `SELECT /*+ HASH_JOIN(small, large) */ *
+  FROM (SELECT MAX(v) v, MAX(REPEAT(pad, 100)) FROM small) small LEFT JOIN large USING (v)`;
 /** Only the build side can spill. */
 const JOIN_WITH_SMALL_BUILD =
   'SELECT /*+ HASH_JOIN(small, large) */ * FROM large LEFT JOIN small USING (v)';
@@ -71,7 +73,7 @@ const FULL_STORAGE: Limit = {
   async arm(stage, isFirst) {
     stage.sql.cluster.memoryControl.limitTmpStorage(1);
     await stage.set('GLOBAL tidb_enable_tmp_storage_on_oom = ON');
-    await stage.set(`tidb_mem_quota_query = ${isFirst ? 50_000 : 110_000}`);
+    await stage.set(`tidb_mem_quota_query = ${isFirst ? 20_000 : 110_000}`);
   },
 };
 

@@ -41,6 +41,11 @@ export interface Costs {
   readonly executeUs: number;
   /** `mem-quota-query`, 1 GiB divided by the scale, as all sizes of memory are. */
   readonly memQuotaBytes: number;
+  /**
+   * The scale, as a factor for buffers that TiDB bounds by a number of rows, such as a reused chunk.
+   * They do not shrink with the table, and would otherwise fill the quota of a small scale model.
+   */
+  readonly bufferScale: number;
   /** Memory of a TiDB node's machine. [M] */
   readonly memoryBytes: number;
   /** Memory of a node without sessions. [M] caches, connections, the schema */
@@ -83,6 +88,7 @@ export function costsAtScale(denominator: number, regionMib = 96): Costs {
     planUs: 20,
     executeUs: 30,
     memQuotaBytes: Math.max(1, Math.floor(2 ** 30 / denominator)),
+    bufferScale: 1 / denominator,
     memoryBytes: Math.floor(2 ** 34 / denominator),
     idleHeapBytes: Math.floor((200 * 2 ** 20) / denominator),
     leastServerLimitBytes: Math.floor((512 * 2 ** 20) / denominator),

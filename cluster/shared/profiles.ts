@@ -4,7 +4,7 @@
  * Every difference between versions that the code depends on is in this table, one row per fact and
  * one column per version, so that "what does v8.5.0 do differently?" has one answer. To add a
  * version, add a column. Sources: TiDB's release notes and source code, and the behaviour of real
- * servers of these versions.
+ * servers of these versions. The memory that the operators of v8.5.0 track follows v8.5.3.
  *
  * Lists that depend on the version are kept with their subject: system variables
  * (`tidb/settings/catalog/`), columns of INFORMATION_SCHEMA (`since`), keywords of digests, and
@@ -192,8 +192,8 @@ const OPERATORS = {
   keyPlace: [12, 24, 24],
   /** Bytes of the allocation header of larger objects with pointers (Go 1.22). */
   objectHeader: [0, 0, 8],
-  /** A partial worker additionally tracks its largest chunk (from v8.2). */
-  chargesSwaps: [false, false, true],
+  /** A session reuses the chunks of its earlier statements (`tidb_enable_reuse_chunk`, v6.4). */
+  reusesChunks: [false, true, true],
   /** A set of group keys tracks the bytes of the keys, not only its buckets. */
   setCountsKeys: [true, false, false],
   /** Bytes tracked per sort row pointer (0 before v6.0, a TiDB bug). */

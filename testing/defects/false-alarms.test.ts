@@ -79,7 +79,7 @@ test('an aggregation whose first chunk exceeds the quota had no chance to spill'
 
 test('an aggregation has no chance to spill when a forced event lowers the quota', async () => {
   const settings: Settings = {
-    seed: '1346',
+    seed: '1368',
     runTimeUs: 12 * SECOND_US,
     nemeses: [],
     profile: 'v6.5.0',

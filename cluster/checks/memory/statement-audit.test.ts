@@ -27,6 +27,7 @@ const STATEMENTS: Readonly<Record<Holder, string>> = {
   sort: SORT,
   'top-n': `${SORT} LIMIT 300`,
   'hash-groups': GROUPS,
+  'projected-chunks': 'SELECT SUM(DISTINCT k) FROM t',
   'stream-group': 'SELECT /*+ STREAM_AGG() */ COUNT(DISTINCT s), JSON_ARRAYAGG(id) FROM t',
   'dml-input': "UPDATE t SET s = CONCAT(s, 'y') WHERE id < 9",
   'write-buffer': 'DELETE FROM t WHERE id = 0',

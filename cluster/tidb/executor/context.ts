@@ -58,6 +58,8 @@ export interface SessionView {
   readonly interruption: Interruption;
   /** The CPU time that the operators of all its statements have used. */
   cpuUs: number;
+  /** An earlier statement has left full-size chunks, with which the next ones start. */
+  hasFullChunks?: boolean;
 }
 
 /** Number of warnings that SHOW WARNINGS keeps. */

@@ -22,9 +22,9 @@ export function withTinyChunks(ctx: StatementContext, executor: Executor): Execu
  * `sql.tiny-batch`: the rows in the next batch of a lookup. They double from batch to batch, as in
  * TiDB, so the number of requests stays small.
  */
-export function batchSizes(ctx: StatementContext, largest: number): () => number {
+export function batchSizes(ctx: StatementContext, largest: number, first = largest): () => number {
   const point = fire(ctx.memory.process.world, 'sql.tiny-batch');
-  let next = point === undefined ? largest : 1 + point.rng.nextInt(MAX_FIRST_BATCH);
+  let next = point === undefined ? first : 1 + point.rng.nextInt(MAX_FIRST_BATCH);
   return () => {
     const rows = next;
     next = Math.min(largest, 2 * rows);

@@ -52,6 +52,9 @@
  *   the index entries. Here: filters the table rows.
  * - A covering index that includes a string column. TiDB: reads only the index. Here: also reads
  *   the table rows, since index keys drop trailing spaces.
+ * - ORDER BY an expression. TiDB: a `Projection` below the sort computes it. Here: the sort does.
+ * - A sorted GROUP BY with about one row per group. TiDB: streams at the root alone. Here: in the
+ *   stores too.
  * - A prefix index. TiDB: compares the prefix, then the table row. Here: stores the whole string.
  * - `MIN(id), MAX(id)`, and `WHERE 1 = 0`. TiDB: reads two rows, or nothing. Here: scans the table.
  * - A LIMIT or GROUP BY that could use the order of a join, or a LIMIT larger than the table. TiDB:

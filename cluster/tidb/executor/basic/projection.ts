@@ -1,4 +1,5 @@
 import type { Chunk } from '../../chunk.ts';
+import type { Holding } from '../../memory/audit/holders.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, NO_ROW, type StatementContext } from '../context.ts';
 import { withBlockingCalls } from '../expression/blocking-call.ts';
@@ -8,7 +9,7 @@ import { computeColumn } from '../rows/columns.ts';
 /** Computes expressions. Plain column references are passed through without copying. */
 export class Projection extends Plan {
   readonly name = 'Projection';
-  readonly holds = [];
+  readonly holds: readonly Holding[] = [];
   /** The child and the columns, if this only selects distinct columns; else undefined. */
   readonly picks: { readonly from: Plan; readonly columns: readonly number[] } | undefined;
 

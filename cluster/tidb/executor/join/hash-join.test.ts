@@ -112,17 +112,24 @@ test('strings that differ only in trailing spaces are equal', () => {
   expect(run.rows).toEqual(['"a" "a "', '"b " "b"']);
 });
 
+function halfChunk() {
+  return chunkOf(
+    [BIGINT],
+    Array.from({ length: 512 }, (_, at) => [at]),
+  );
+}
+
 test('an empty build side ends an inner join before it has read the probe side', () => {
   let fetches = 0;
   const probe = new ChunkSourcePlan([BIGINT], 10, function* () {
     for (;;) {
       fetches++;
-      yield chunkOf([BIGINT], [[1]]);
+      yield halfChunk();
     }
   });
   const run = runOperator(joined({ left: probe, right: ints(0, 1), equal: EQUAL }));
   expect(run.rows).toEqual([]);
-  expect(fetches).toBe(1);
+  expect(fetches).toBe(2);
 });
 
 test('an empty probe side stops the build', () => {
@@ -138,17 +145,17 @@ test('an empty probe side stops the build', () => {
   expect(fetches).toBeLessThan(3);
 });
 
-test('exactly one probe chunk is read before the build finishes', () => {
+test('the probe rows that fill one chunk are read before the build finishes', () => {
   const order: string[] = [];
   const side = (name: string, estimate: number) =>
     new ChunkSourcePlan([BIGINT], estimate, function* () {
       for (let at = 0; at < 3; at++) {
         order.push(name);
-        yield chunkOf([BIGINT], [[at]]);
+        yield halfChunk();
       }
     });
   runOperator(joined({ left: side('probe', 10), right: side('build', 1), equal: EQUAL }));
-  expect(order).toEqual(['build', 'probe', 'build', 'build', 'probe', 'probe']);
+  expect(order).toEqual(['build', 'probe', 'build', 'probe', 'build', 'probe']);
 });
 
 test('the hash table is untracked in v5.5; later its entries and buckets are tracked', () => {

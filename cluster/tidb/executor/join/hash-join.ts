@@ -1,5 +1,5 @@
 import { settleAll, type Wait } from '../../../sim/index.ts';
-import type { Chunk } from '../../chunk.ts';
+import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
 import { formatRounded } from '../../explain-duration.ts';
 import { sumOf } from '../../memory/chunk-bytes.ts';
 import { LABEL_BUILD_SIDE } from '../../memory/labels.ts';
@@ -77,13 +77,16 @@ export class HashJoin extends Join {
     if (ctx.runtime !== undefined) stats.concurrency = ctx.variable('tidb_executor_concurrency');
     const fetch = () => fetchProbe(ctx, probe, build, stats, beganUs);
     const reading = recovering(build.read(input, stats), RECOVERABLE_GOROUTINE, ctx.memory, PATH);
-    const [built, first] = yield* settleAll(ctx.memory.process, [reading, fetch()]);
+    const [built, first] = yield* settleAll(ctx.memory.process, [reading, firstChunks(fetch)]);
     if (built?.ok === false) throw built.error;
     if (first?.ok === false) throw first.error;
     const { table } = build;
     if (table.length === 0 && this.options.type === 'inner') return;
     const pairs = newPairs();
-    for (let chunk = first?.value; chunk !== undefined; chunk = yield* fetch()) {
+    const fetched = first?.value ?? [];
+    for (;;) {
+      const chunk = fetched.length > 0 ? fetched.shift() : yield* fetch();
+      if (chunk === undefined) return;
       for (const part of pagesOf(chunk, PROBED_ROWS)) {
         const lookUp = table.probe(ctx, part, this.outer.keys);
         const joiner = this.joiner(ctx, part, this.wanted[0]);
@@ -103,6 +106,17 @@ export class HashJoin extends Join {
   }
 }
 
+/** The responses that fill one of TiDB's chunks, followed by undefined if the input has ended. */
+function* firstChunks(fetch: () => Wait<Chunk | undefined>): Wait<(Chunk | undefined)[]> {
+  const chunks: (Chunk | undefined)[] = [];
+  for (let rows = 0; rows < MAX_CHUNK_ROWS; ) {
+    const chunk = yield* fetch();
+    chunks.push(chunk);
+    rows += chunk?.length ?? MAX_CHUNK_ROWS;
+  }
+  return chunks;
+}
+
 function* fetchProbe(
   ctx: StatementContext,
   probe: Executor,
@@ -113,7 +127,7 @@ function* fetchProbe(
   const fetchStartUs = ctx.clockUs;
   const chunk = yield* probe.next();
   // An empty probe side ends the join, so the build can stop.
-  build.isNeeded = chunk !== undefined;
+  build.isNeeded ??= chunk !== undefined;
   stats.probeFetchUs += ctx.clockUs - fetchStartUs;
   stats.probeUs = ctx.clockUs - beganUs;
   return chunk;
@@ -127,7 +141,8 @@ class HashJoinBuild {
   readonly table: BuildTable;
   readonly tracker: Tracker;
   readonly rows: SpillableRows;
-  isNeeded = true;
+  /** Undefined until the probe side has answered. */
+  isNeeded: boolean | undefined = undefined;
   private readonly bytes: HashTableBytes | undefined;
 
   constructor(
@@ -139,7 +154,14 @@ class HashJoinBuild {
     const { memory, tableBytes } = ctx;
     this.tracker = memory.newExecutorTracker(id);
     const disk = memory.newDiskTracker(id);
-    const container = new RowContainer(plan.types, memory, this.tracker, disk, LABEL_BUILD_SIDE);
+    const container = new RowContainer(
+      plan.types,
+      memory,
+      this.tracker,
+      disk,
+      LABEL_BUILD_SIDE,
+      ctx.costs.bufferScale,
+    );
     this.rows = new SpillableRows(container, wanted);
     this.bytes = tableBytes.joinBucket === 0 ? undefined : new HashTableBytes(tableBytes);
     this.table = new BuildTable(keys, this.bytes);
@@ -150,7 +172,7 @@ class HashJoinBuild {
     const { ctx, rows, bytes } = this;
     const beganUs = ctx.clockUs;
     rows.container.enableSpill('HashJoin');
-    while (this.isNeeded) {
+    while (this.isNeeded !== false) {
       const fetchStartUs = ctx.clockUs;
       const chunk = yield* input.next();
       stats.buildFetchUs += ctx.clockUs - fetchStartUs;

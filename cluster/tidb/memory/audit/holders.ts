@@ -12,6 +12,7 @@ export const HOLDERS = {
   sort: 'its rows to sort',
   'top-n': 'its top rows',
   'hash-groups': 'its groups',
+  'projected-chunks': 'the chunks of its workers',
   'stream-group': 'its open group',
   'dml-input': 'its input rows',
   'write-buffer': "the transaction's write buffer",

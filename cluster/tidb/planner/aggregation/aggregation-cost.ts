@@ -3,6 +3,7 @@
  * wins. Sources: TiDB `plan_cost_ver2.go` (from v6.5), `planner/core/task.go` (before).
  */
 import type { Aggregate } from '../../executor/aggregate/aggregate.ts';
+import { STORE_CONCURRENCY, sendingCost } from '../reading/estimate.ts';
 
 export interface CostSettings {
   /** `tidb_cost_model_version`. */
@@ -31,8 +32,6 @@ const MEMORY_FACTOR = 0.2;
 const START_STEPS = 30;
 /** Cost of evaluating a plain column, in row operations. */
 const COLUMN_STEPS = 0.01;
-/** `tidb_distsql_scan_concurrency`: the stores work in parallel. */
-const STORE_CONCURRENCY = 15;
 
 /** Whether hashing is cheaper than streaming over all stages, even for sorted input. */
 export function prefersHash(stages: readonly AggregationStage[], settings: CostSettings): boolean {
@@ -43,6 +42,21 @@ export function prefersHash(stages: readonly AggregationStage[], settings: CostS
     difference += (hash - stream) / (stage.inStores ? STORE_CONCURRENCY : 1);
   }
   return difference < 0;
+}
+
+/** A hash aggregation in two stages, and the same one at the root alone. */
+interface HashPlans extends Readonly<Record<'stores' | 'root' | 'alone', AggregationStage>> {
+  readonly scannedRowBytes: number;
+}
+
+/** Whether the stores should aggregate first. With cost model 1 they always do. */
+export function prefersPushing(plans: HashPlans, { model, concurrency }: CostSettings): boolean {
+  if (model === 1) return true;
+  const { stores, root, alone, scannedRowBytes } = plans;
+  const hashCost = (stage: AggregationStage): number => costsOfModel2(stage, concurrency).hash;
+  const ofStores = hashCost(stores) / STORE_CONCURRENCY;
+  const pushed = ofStores + sendingCost(stores.groups, stores.rowBytes) + hashCost(root);
+  return pushed <= sendingCost(alone.rows, scannedRowBytes) + hashCost(alone);
 }
 
 function costsOfModel2(stage: AggregationStage, concurrency: number) {

@@ -5,10 +5,10 @@ import {
   ownArguments,
   partialTypes,
 } from '../../executor/aggregate/aggregate.ts';
+import { ArgumentProjection } from '../../executor/aggregate/argument-projection.ts';
 import type { GroupingSpec } from '../../executor/aggregate/grouping.ts';
 import { HashAgg } from '../../executor/aggregate/hash/hash-agg.ts';
 import { StreamAgg } from '../../executor/aggregate/stream-agg.ts';
-import { Projection } from '../../executor/basic/projection.ts';
 import type { Compiled } from '../../executor/context.ts';
 import { columnAt } from '../../executor/expression/expression-constant.ts';
 import type { Plan } from '../../executor/plan.ts';
@@ -17,10 +17,10 @@ import type { AggregateCall, Expression } from '../../sql/ast/ast.ts';
 import { isPure } from '../../sql/ast/walk.ts';
 import { sortedTexts, summedText } from '../explain-text.ts';
 import { ascending } from '../order-by.ts';
-import { groupEstimate, rowWidth } from '../reading/estimate.ts';
+import { groupEstimate, rowWidth, type TableEstimate } from '../reading/estimate.ts';
 import { costSettings, newLabel, type PlanEnvironment } from '../scope.ts';
 import type { PlanResolver } from '../source.ts';
-import { type AggregationStage, prefersHash } from './aggregation-cost.ts';
+import { type AggregationStage, prefersHash, prefersPushing } from './aggregation-cost.ts';
 
 /** A key of GROUP BY. */
 export interface GroupKey {
@@ -42,8 +42,8 @@ interface Aggregation {
 }
 
 /**
- * Chooses where and how to aggregate. It pushes a partial aggregation down to the stores whenever
- * it can. It streams if the input is already sorted or a hint demands it, and hashes otherwise.
+ * Chooses where and how to aggregate. It pushes a partial aggregation down to the stores unless
+ * that merges too few rows. It streams if the input is already sorted or a hint demands it, and hashes otherwise.
  */
 export class AggregationPlanner {
   private readonly env: PlanEnvironment;
@@ -90,6 +90,8 @@ export class AggregationPlanner {
       this.env.hints.aggregation ?? (this.hashingIsCheaper(true) ? 'HASH_AGG' : undefined);
     const pushed = leaf.aggregated(this.keys, aggregates, algorithm, { info, estimate: this.rows });
     if (pushed === undefined) return undefined;
+    if (!pushed.ordered && keys.length > 0 && !this.pushingIsCheaper(leaf.estimate))
+      return undefined;
     const merged = this.info(this.functions(partials, this.results));
     return this.grouped(pushed.plan, this.mergingSpec(), merged, pushed.ordered);
   }
@@ -107,6 +109,17 @@ export class AggregationPlanner {
 
   /** Whether hashing is cheaper even though the input is sorted. */
   private hashingIsCheaper(isPushedDown: boolean): boolean {
+    const { root, stores } = this.stages(isPushedDown);
+    return prefersHash(isPushedDown ? [root, stores] : [root], costSettings(this.env));
+  }
+
+  private pushingIsCheaper(table: TableEstimate): boolean {
+    const scannedRowBytes = table.sentRowBytes(this.input.plan.types);
+    const plans = { ...this.stages(true), alone: this.stages(false).root, scannedRowBytes };
+    return prefersPushing(plans, costSettings(this.env));
+  }
+
+  private stages(isPushedDown: boolean) {
     const { keys, kept, input } = this;
     const { aggregates } = this.request;
     const keptTypes = keys.filter((_, i) => kept[i]).map(({ type }) => type);
@@ -126,7 +139,7 @@ export class AggregationPlanner {
       inStores: true,
       rowBytes: rowWidth([...keys.map(({ type }) => type), ...results]),
     };
-    return prefersHash(isPushedDown ? [root, stores] : [root], costSettings(this.env));
+    return { root, stores };
   }
 
   private mergingSpec(): GroupingSpec {
@@ -178,7 +191,7 @@ export class AggregationPlanner {
       labels[i] = newLabel(env);
       shown.push(env.profile.planner.showsRenaming ? `${name}->${labels[i]}` : name);
     }
-    const plan = new Projection(input.plan, items, shown.join(', '));
+    const plan = new ArgumentProjection(input.plan, items, shown.join(', '), overColumns);
     const spec = { keys: this.keyColumns(), aggregates: overColumns, merges: false };
     return this.grouped(plan, spec, this.info(this.functions(args, results), labels), streams);
   }

@@ -1,19 +1,16 @@
 /** Costs of the join algorithms in cost model 2 (from v6.5). Source: TiDB `plan_cost_ver2.go`. */
 
 import type { Plan } from '../../executor/plan.ts';
-import { rowWidth } from '../reading/estimate.ts';
+import { typicalRowWidth } from '../reading/estimate.ts';
 
 /** Cost of one operation on one row, ns; `MEMORY_FACTOR` is that of holding one byte. */
 const CPU_FACTOR = 49.9;
 const MEMORY_FACTOR = 0.2;
 const START = 30 * CPU_FACTOR;
-const WORKERS = 5;
 /** Row operations per outer row of an index join. */
 const TASK_STEPS = 10;
 /** Batching divides the cost of the inner lookups by this factor. */
 const BATCH_RATIO = 6;
-/** Assumed maximum size of a typical string. */
-const STRING_BYTES = 10;
 
 /** Cost of a plan including its inputs. */
 export function planCost(plan: Plan): number {
@@ -21,17 +18,14 @@ export function planCost(plan: Plan): number {
 }
 
 /** Cost of a hash join excluding its inputs. */
-export function hashJoinCost(left: Plan, right: Plan, keys: number): number {
+export function hashJoinCost(left: Plan, right: Plan, keys: number, workers: number): number {
   const [build, probe] = left.estimate < right.estimate ? [left, right] : [right, left];
   const probing = CPU_FACTOR * (keys + 1) * probe.estimate;
-  return START + tableCost(build.estimate, build, keys) + probing / WORKERS;
+  return START + tableCost(build.estimate, build, keys) + probing / workers;
 }
 
 function tableCost(rows: number, { types }: Plan, keys: number): number {
-  const bytes = types.reduce((sum, type) => {
-    return sum + (type.kind === 'string' ? Math.min(type.length, STRING_BYTES) : rowWidth([type]));
-  }, 0);
-  return rows * (CPU_FACTOR * (keys + 1) + MEMORY_FACTOR * bytes);
+  return rows * (CPU_FACTOR * (keys + 1) + MEMORY_FACTOR * typicalRowWidth(types));
 }
 
 /**
@@ -39,7 +33,7 @@ function tableCost(rows: number, { types }: Plan, keys: number): number {
  *
  * @param inner the plan that reads the matches of one outer row
  */
-export function lookUpJoinCost(outer: Plan, inner: Plan, keys: number) {
+export function lookUpJoinCost(outer: Plan, inner: Plan, keys: number, workers: number) {
   const { estimate: rows } = outer;
   const ofOuter = tableCost(rows, outer, keys);
   const ofInner = tableCost(rows * inner.estimate, inner, keys);
@@ -47,7 +41,7 @@ export function lookUpJoinCost(outer: Plan, inner: Plan, keys: number) {
   const own = START + CPU_FACTOR * TASK_STEPS * rows;
   const table = Math.min(ofOuter, ofInner);
   return {
-    cost: planCost(outer) + own + (probing + table) / WORKERS,
+    cost: planCost(outer) + own + (probing + table) / workers,
     hashesOuter: ofOuter < ofInner,
   };
 }

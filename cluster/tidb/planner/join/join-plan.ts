@@ -206,7 +206,9 @@ class JoinPlanner {
     const join = new HashJoin(this.options(pairs === '' ? [] : [`equal:[${pairs}]`]));
     return join
       .withEstimate(this.estimate)
-      .withCost(hashJoinCost(left.plan, right.plan, equal.length));
+      .withCost(
+        hashJoinCost(left.plan, right.plan, equal.length, costSettings(this.env).concurrency),
+      );
   }
 
   /** @param sorts add a Sort to a side that is not already sorted */
@@ -242,7 +244,8 @@ class JoinPlanner {
       `equal cond:${sortedTexts(pairs).join(', ')}`,
     ]);
     options[inner] = found.plan;
-    const { cost, hashesOuter } = lookUpJoinCost(plan, found.plan, equal.length);
+    const { concurrency } = costSettings(this.env);
+    const { cost, hashesOuter } = lookUpJoinCost(plan, found.plan, used.length, concurrency);
     const variant = { innerLeft: inner === 'left', hashesOuter: hashes ?? hashesOuter };
     return new IndexJoin({ ...options, ...variant, ranges: found.ranges })
       .withEstimate(estimate)

@@ -14,7 +14,7 @@ import { isWrapped, type SqlType, storageKind } from '../../schema/catalog-type.
 import type { Expression } from '../../sql/ast/ast.ts';
 import { costSettings, type PlanEnvironment } from '../scope.ts';
 import { type AccessRequest, type Bounding, boundings, rangeText } from './bounding.ts';
-import { rowWidth, type TableEstimate } from './estimate.ts';
+import { rowWidth, STORE_CONCURRENCY, type TableEstimate } from './estimate.ts';
 
 /** A way to read a table: its records or an index, over the ranges that conditions give. */
 export interface AccessPath {
@@ -51,7 +51,7 @@ export function accessPaths(
 ): AccessPath[] {
   const { table, wanted } = request;
   const bounds = boundings(request, env);
-  const { model } = costSettings(env);
+  const { model, concurrency } = costSettings(env);
   const pathOf = (index: IndexInfo | undefined): AccessPath => {
     const columns = index?.columns ?? table.handle;
     const types = typesAt(table, columns);
@@ -76,7 +76,9 @@ export function accessPaths(
       fixed,
       fulfilled,
       rowCost:
-        model === 2 ? costOfModel2(table, read) : costOfModel1(request, read, !estimate.pseudo),
+        model === 2
+          ? costOfModel2(table, read, concurrency)
+          : costOfModel1(request, read, !estimate.pseudo),
       narrows: covers || score >= 1 || fulfilled.size * 2 > request.conditions.length,
       score,
       points: isWhole ? pointsOf(conditions) : undefined,
@@ -217,22 +219,18 @@ export function bestPath(paths: readonly AccessPath[], estimate: TableEstimate):
 
 /** A store's cost per row, ns, to be multiplied by the logarithm of the row width. */
 const SCAN_FACTOR = 40.7;
-/** Concurrent store requests of a reader: `tidb_distsql_scan_concurrency`. */
-const STORES = 15;
-/**
- * Per-row cost of an IndexLookUp's table read: 32 requests of 6 ms per batch of 20,000 rows, shared
- * by five workers.
- */
-const LOOK_UP = (32 / 20_000) * 6_000_000 * (1 / 5);
+/** Per-row cost of an IndexLookUp's table read: 32 requests of 6 ms per batch of 20,000 rows. */
+const LOOK_UP = (32 / 20_000) * 6_000_000;
 
 /** The properties of a path that determine its cost. */
 type Read = Pick<AccessPath, 'index' | 'covers' | 'rows'>;
 
 /** Cost of reading one row from v6.5 on. Source: TiDB `plan_cost_ver2.go`. */
-function costOfModel2(table: TableInfo, { index, covers }: Read): number {
+function costOfModel2(table: TableInfo, { index, covers }: Read, workers: number): number {
   const held = index ? [...index.columns, ...table.handle] : [...table.columns.keys()];
-  const scan = (SCAN_FACTOR * logarithm2(Math.max(2, rowWidth(typesAt(table, held))))) / STORES;
-  return covers ? scan : scan + LOOK_UP;
+  const scan =
+    (SCAN_FACTOR * logarithm2(Math.max(2, rowWidth(typesAt(table, held))))) / STORE_CONCURRENCY;
+  return covers ? scan : scan + LOOK_UP / workers;
 }
 
 // The cost model before v6.5, which counts bytes. Sources: TiDB `planner/core/task.go`,
@@ -266,9 +264,9 @@ function costOfModel1({ table, wanted }: AccessRequest, read: Read, analyzed: bo
     return analyzed && kind === 'int' && index === undefined ? SMALL_NUMBER : FULL;
   };
   const bytes = typesAt(table, held).reduce((sum, type) => sum + width(type) + FLAG, 0);
-  const scan = (BYTE_FACTOR * (bytes + KEY)) / STORES;
+  const scan = (BYTE_FACTOR * (bytes + KEY)) / STORE_CONCURRENCY;
   if (covers) return scan;
   // Entries are sent to TiDB before their records are looked up.
   const sorting = (CPU_FACTOR * logarithm2(Math.min(BATCH, Math.max(2, rows)))) / WORKERS;
-  return scan + bytes / STORES + CPU_FACTOR + sorting;
+  return scan + bytes / STORE_CONCURRENCY + CPU_FACTOR + sorting;
 }

@@ -18,6 +18,14 @@ const PSEUDO_BETWEEN = 40;
 const DISTINCT_FRACTION = 0.8;
 /** Selectivity of a condition about which nothing is known. */
 export const DEFAULT_SELECTIVITY = 0.8;
+/** Assumed maximum of the average string in an analyzed table, bytes. */
+const STRING_BYTES = 10;
+/** TiDB adds this to the size of each column that a store sends. */
+const SENT_CELL_BYTES = 8;
+/** Cost of sending one byte from a store, ns. */
+const NETWORK_FACTOR = 3.96;
+/** `tidb_distsql_scan_concurrency`: the stores work in parallel. */
+export const STORE_CONCURRENCY = 15;
 
 export class TableEstimate {
   readonly rows: number;
@@ -35,6 +43,13 @@ export class TableEstimate {
   distinct(offset: number): number {
     if (this.isUnique([offset])) return this.rows;
     return this.analyzed?.distinct[offset] ?? this.rows * DISTINCT_FRACTION;
+  }
+
+  /** Size of a row that a store sends. Source: TiDB `GetAvgRowSizeDataInDiskByRows`. */
+  sentRowBytes(types: readonly SqlType[]): number {
+    return (
+      (this.pseudo ? rowWidth(types) : typicalRowWidth(types)) + SENT_CELL_BYTES * types.length
+    );
   }
 
   /** Whether some columns together identify a row. */
@@ -73,6 +88,18 @@ export function distinctOf(rows: number): number {
 /** TiDB's estimate of a row's size. Source: `chunk.EstimateTypeWidth`. */
 export function rowWidth(types: readonly SqlType[]): number {
   return types.reduce((sum, type) => sum + typeWidth(type), 0);
+}
+
+/** The size of a row whose strings are as short as most are. */
+export function typicalRowWidth(types: readonly SqlType[]): number {
+  const widthOf = (type: SqlType): number =>
+    type.kind === 'string' ? Math.min(type.length, STRING_BYTES) : typeWidth(type);
+  return types.reduce((sum, type) => sum + widthOf(type), 0);
+}
+
+/** Cost of sending rows to TiDB, in cost model 2. Source: TiDB `netCostVer2`. */
+export function sendingCost(rows: number, rowBytes: number): number {
+  return (rows * rowBytes * NETWORK_FACTOR) / STORE_CONCURRENCY;
 }
 
 function typeWidth({ kind, length }: SqlType): number {

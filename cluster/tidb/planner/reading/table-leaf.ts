@@ -33,7 +33,7 @@ import {
   positionOf,
 } from './access-path.ts';
 import { type AccessRequest, boundings } from './bounding.ts';
-import { DEFAULT_SELECTIVITY, TableEstimate } from './estimate.ts';
+import { DEFAULT_SELECTIVITY, sendingCost, TableEstimate } from './estimate.ts';
 
 /** A reader that returns partial aggregates. */
 interface PushedAggregation {
@@ -226,7 +226,9 @@ export class TableLeaf {
     const reader: Plan = path.covers
       ? new TableReader({ ...this.options(path), ...order, pushed: copPlan(selection, top) })
       : this.lookUp(path, {});
-    reader.withCost(pathCost(path));
+    reader.withCost(
+      pathCost(path) + sendingCost(reader.estimate, this.estimate.sentRowBytes(reader.types)),
+    );
     return this.changed ? new UnionScan(reader) : reader;
   }
 
