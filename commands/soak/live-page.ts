@@ -4,7 +4,7 @@ import type { SoakSoFar } from '../../runner/soak/execution/soak.ts';
 import { INDEX, SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { historyBefore, type SoakHistory } from '../../runner/soak/summary/soak-history.ts';
 import { composeSoakReport } from '../../runner/soak/summary/soak-report.ts';
-import { isOwn } from '../../runner/store/claim/ownership.ts';
+import { isForeign } from '../../runner/store/claim/own-files.ts';
 import type { EndedSoak } from './report-soak.ts';
 import { renderSoakPage } from './soak-page.ts';
 
@@ -42,8 +42,8 @@ export function keepPageUpdated(
 }
 
 function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: SoakHistory): void {
-  const index =
-    isOwn(join(soak.out, INDEX)) && existsSync(join(soak.out, INDEX)) ? join(soak.out, INDEX) : '';
+  const path = join(soak.out, INDEX);
+  const index = existsSync(path) && !isForeign(path) ? path : '';
   // The page does not show how many seeds are left, and counting a million takes long.
   const report = composeSoakReport({
     ...soak,

@@ -1,12 +1,13 @@
 import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
 import { UsageError } from '../../base/usage-error.ts';
 import { withoutCredentials } from '../../commands/flags/redis-address.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import type { SeedEnd } from '../../runner/soak/state/result-of-run.ts';
-import { createFile } from '../../runner/store/claim/own-files.ts';
+import { FILE_LIST } from '../../runner/store/claim/file-list.ts';
+import { createOwn } from '../../runner/store/claim/own-files.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { TRACE_VERSION } from '../../runner/store/version.ts';
 
@@ -85,7 +86,7 @@ export function packFiles(folder: string): PackedFile[] {
     const path = String(name);
     const file = join(folder, path);
     const stats = statSync(file);
-    if (!stats.isFile() || stats.size > FILE_BYTES_MAX) return [];
+    if (!stats.isFile() || basename(path) === FILE_LIST || stats.size > FILE_BYTES_MAX) return [];
     const content = gzipSync(new Uint8Array(readFileSync(file))).toString('base64');
     return [{ path, content }];
   });
@@ -93,13 +94,15 @@ export function packFiles(folder: string): PackedFile[] {
 
 /** Unpacks files into a folder. Throws if a path points outside it. */
 export function unpackFiles(folder: string, files: readonly PackedFile[]): void {
-  for (const { path, content } of files) {
+  // The record of a run comes before its subfolders, so that their files join the list of the run.
+  const depthOf = ({ path }: PackedFile): number => path.split(/[/\\]/).length;
+  for (const { path, content } of files.toSorted((a, b) => depthOf(a) - depthOf(b))) {
     const target = resolve(folder, path);
     if (!target.startsWith(resolve(folder) + sep)) throw new Error(`${path} is outside ${folder}`);
     const bytes = StoreError.guard(target, () => {
       mkdirSync(dirname(target), { recursive: true });
       return gunzipSync(new Uint8Array(Buffer.from(content, 'base64')));
     });
-    createFile(target, new Uint8Array(bytes));
+    createOwn(target, new Uint8Array(bytes));
   }
 }

@@ -8,6 +8,7 @@ import type { ShrunkRun } from '../../reports/drawing/page-data.ts';
 import { renderHtml } from '../../reports/html/html.ts';
 import type { HistoryExcerpt } from '../../reports/model/history-excerpt.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
+import { isForeign } from '../store/claim/own-files.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
 import { writeFindings } from '../store/finding-files.ts';
 import { historyFormatOf } from '../store/history-files.ts';
@@ -15,7 +16,7 @@ import { historyLines } from '../store/history-lines.ts';
 import { parseOp } from '../store/read/history.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
-import { StoreError } from '../store/store-error.ts';
+import { isInUse, StoreError } from '../store/store-error.ts';
 import { contributionRows } from './contribution-row.ts';
 import { filesOf } from './run-files.ts';
 
@@ -72,13 +73,16 @@ export function withExistingPage(folder: RunFolder, report: RunReport): RunRepor
   return { ...report, summary: { ...report.summary, report: '' } };
 }
 
-/** Returns a warning if rendering fails. */
+/** Returns a warning if rendering fails, or if the file is the user's or open in another program. */
 function tryWrite(folder: RunFolder, file: string, toText: () => string): string[] {
   try {
     folder.write(file, toText());
     return [];
   } catch (error) {
-    if (error instanceof StoreError) throw error;
+    if (error instanceof StoreError) {
+      if (!isInUse(error.cause) && !isForeign(folder.file(file))) throw error;
+      return [`${file} could not be written: ${error.why}`];
+    }
     const reason = error instanceof Error ? error.message : String(error);
     return [`${file} could not be written: ${reason}`];
   }

@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunFiles } from '../../reports/drawing/page-data.ts';
+import { FILE_LIST } from '../store/claim/file-list.ts';
 import { FILES } from '../store/run-folder.ts';
 
 const INDEX = 'index.html';
@@ -19,6 +20,7 @@ export function filesOf(folder: string, willHaveJunit: boolean): RunFiles {
     ...listed.map(({ name }) => name),
     ...(willHaveJunit ? [FILES.junit] : []),
   ]);
+  names.delete(FILE_LIST);
   const index = indexOf(folder);
   // The page of a soak may be written after that of its seed.
   const soak = ANCESTORS.find((path) => existsSync(join(folder, path, SOAK_RECORD)));

@@ -2,6 +2,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import type { PhasesResult, RunState } from '../phases/input-and-result.ts';
 import { pageOf } from '../report/render.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { isInUse, StoreError } from '../store/store-error.ts';
 
 /** A run that ends sooner needs no report but its last; wall ms. */
 const FIRST_MS = 2000;
@@ -41,13 +42,18 @@ export class LiveReport {
       const report = { ...composed, running: { updatedAt: new Date().toISOString() } };
       this.folder.writeReport(report);
       this.folder.write(FILES.html, pageOf(this.folder, report));
-      const ms = performance.now();
-      const { leastMs, ofElapsed, mostMs } = INTERVAL;
-      this.dueMs = ms + Math.min(mostMs, Math.max(leastMs, ofElapsed * (ms - this.beganMs)));
+      this.scheduleNext();
     } catch (error) {
+      if (error instanceof StoreError && isInUse(error.cause)) return this.scheduleNext();
       // Hours of testing must not end because of a page.
       this.dueMs = Number.POSITIVE_INFINITY;
       this.warn(`warning: the report is not updated until the run ends: ${String(error)}`);
     }
+  }
+
+  private scheduleNext(): void {
+    const ms = performance.now();
+    const { leastMs, ofElapsed, mostMs } = INTERVAL;
+    this.dueMs = ms + Math.min(mostMs, Math.max(leastMs, ofElapsed * (ms - this.beganMs)));
   }
 }

@@ -11,7 +11,6 @@ import { writePlan } from '../settings/write-yaml.ts';
 import { moveOwn, removeOwn } from '../store/claim/own-files.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { HISTORY } from '../store/read/history.ts';
-import { removeLogs } from '../store/remove-run.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { SILENT } from './progress.ts';
@@ -77,7 +76,7 @@ export class ReplayedFiles {
     const { folder, scratch } = this;
     const old = readdirSync(folder.path).filter((name) => HISTORY_FILE.test(name));
     for (const name of old) removeOwn(folder.file(name));
-    removeLogs(folder.path);
+    removeOwn(folder.file(FILES.logs));
     makeFolder(folder.file(FILES.logs));
     for (const name of readdirSync(scratch.file(FILES.logs)))
       moveOwn(scratch.file(join(FILES.logs, name)), folder.file(join(FILES.logs, name)));

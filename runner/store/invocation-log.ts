@@ -59,8 +59,10 @@ export class InvocationLog {
   compact(): void {
     const { file, position } = this;
     if (file === undefined) return;
-    this.file = this.create([{ from: position }, ...this.open.all, { until: position }]);
+    // Windows does not replace a file that is open.
+    this.file = undefined;
     file.close();
+    this.file = this.create([{ from: position }, ...this.open.all, { until: position }]);
   }
 
   close(): void {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { GrowingFloat64, GrowingInt32 } from '../../checker/typed-arrays/growing.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
-import { AppendFile } from './append-file.ts';
-import { createFile, removeOwn } from './claim/own-files.ts';
+import type { AppendFile } from './append-file.ts';
+import { appendOwn, createFile, removeOwn, reserve } from './claim/own-files.ts';
 import { StoreError } from './store-error.ts';
 
 /** As for the history; level 6 would take three times as long. */
@@ -59,7 +59,7 @@ export class NodeLog {
     private readonly segmentBytes: number,
   ) {
     this.current = new Segment(join(folder, `${node}.log`));
-    this.file = new AppendFile(this.current.path);
+    this.file = appendOwn(this.current.path);
   }
 
   add(atUs: number, line: string): void {
@@ -95,6 +95,7 @@ export class NodeLog {
     const number = String(rotated.length).padStart(3, '0');
     const target = join(this.folder, `${this.node}-${number}.log.gz`);
     this.file.flush();
+    reserve(target);
     StoreError.guard(target, () => {
       createFile(target, new Uint8Array(gzipSync(readFileSync(path), { level: GZIP_LEVEL })));
     });
@@ -103,6 +104,6 @@ export class NodeLog {
     full.path = target;
     rotated.push(full);
     this.current = new Segment(path);
-    this.file = new AppendFile(path);
+    this.file = appendOwn(path);
   }
 }

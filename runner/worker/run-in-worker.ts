@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { isForeign, reserve } from '../store/claim/own-files.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from './finding-on-disk.ts';
 import type { Reporting } from './task.ts';
@@ -70,9 +71,11 @@ function wasInterrupted({ verdict, interrupted }: RunSummary): boolean {
 
 /** Appends the standard error of a failed worker to `worker.log`. */
 export function keepStderr(out: string, stderr: string): void {
-  if (stderr === '') return;
+  const path = join(out, 'worker.log');
+  if (stderr === '' || isForeign(path)) return;
   StoreError.guard(out, () => {
     mkdirSync(out, { recursive: true });
-    appendFileSync(join(out, 'worker.log'), `${stderr}\n`);
+    reserve(path);
+    appendFileSync(path, `${stderr}\n`);
   });
 }

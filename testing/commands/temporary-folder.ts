@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { temporaryFolder as temporaryFolderOfProduct } from '../../runner/store/claim/own-files.ts';
+import { temporaryFolder as temporaryFolderOfProduct } from '../../runner/store/claim/temporary-folders.ts';
 
 /** An empty folder that is removed when the test ends. */
 export function temporaryFolder(): string {

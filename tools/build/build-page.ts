@@ -69,6 +69,7 @@ function assemble(name: PageName, script: string, style: string, notices: string
 <html lang="en">
 <head>
 <meta charset="utf-8">
+<meta name="generator" content="Wavetank">
 <meta http-equiv="Content-Security-Policy" content="${CONTENT_SECURITY_POLICY}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">

@@ -1,7 +1,8 @@
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { builtFile } from '../../../package-root.ts';
-import { removeOwn, temporaryFolder } from '../../../runner/store/claim/own-files.ts';
+import { removeOwn } from '../../../runner/store/claim/own-files.ts';
+import { temporaryFolder } from '../../../runner/store/claim/temporary-folders.ts';
 import { readHistory } from '../../../runner/store/history-files.ts';
 import { readRunReport } from '../../../runner/store/read/report.ts';
 import type { Figures } from '../../../tools/bench/figures.ts';

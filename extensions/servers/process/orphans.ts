@@ -2,7 +2,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
-import { removeOwn, temporaryFolder } from '../../../runner/store/claim/own-files.ts';
+import { removeOwn } from '../../../runner/store/claim/own-files.ts';
+import { temporaryFolder } from '../../../runner/store/claim/temporary-folders.ts';
 import { lives } from '../../../runner/store/live-process.ts';
 
 const PREFIX = 'wavetank-servers-';

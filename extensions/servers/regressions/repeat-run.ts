@@ -8,7 +8,8 @@ import type { CompareRequest } from '../../../runner/run/open-run.ts';
 import { SILENT } from '../../../runner/run/progress.ts';
 import { run } from '../../../runner/run/run.ts';
 import { violationsOfRun } from '../../../runner/signatures/violations.ts';
-import { removeOwn, temporaryFolder } from '../../../runner/store/claim/own-files.ts';
+import { removeOwn } from '../../../runner/store/claim/own-files.ts';
+import { temporaryFolder } from '../../../runner/store/claim/temporary-folders.ts';
 import type { IsEnough, SeedRepetition } from './by-seed.ts';
 import { onBase, type Sides } from './sides.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import { createFile, moveOwn, overwriteOwn, removeOwn } from '../../store/claim/own-files.ts';
+import { claim, createOwn, moveOwn, overwriteOwn, removeOwn } from '../../store/claim/own-files.ts';
 import { lives, thisPlace } from '../../store/live-process.ts';
 
 /**
@@ -48,7 +48,7 @@ export async function lockFolder(
   let beat = 0;
   // Fixed length, so that a heartbeat also succeeds on a full disk.
   const text = (): string => `${signature}${String(beat).padStart(12)}\n`;
-  while (!createFile(path, text())) await removeIfAbandoned(path, me, heartbeat);
+  while (!createOwn(path, text())) await removeIfAbandoned(path, me, heartbeat);
   const isMine = (): boolean => read(path).startsWith(signature);
   const timer = setInterval(() => {
     beat++;
@@ -81,6 +81,7 @@ async function removeIfAbandoned(
   me: FolderOwner,
   { timeoutMs }: Heartbeat,
 ): Promise<void> {
+  claim(path);
   const text = read(path);
   const [pid = '', place = me.place] = text.split('\n').filter((line) => line !== '');
   if (text !== '' && place === me.place) {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { collectOften } from '../../run/compiler.ts';
-import { AppendFile } from '../../store/append-file.ts';
-import { truncateOwn } from '../../store/claim/own-files.ts';
+import type { AppendFile } from '../../store/append-file.ts';
+import { appendOwn, truncateOwn } from '../../store/claim/own-files.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { type LinePosition, type LogLine, LogReader, RESULT_FORMAT } from '../read/log-lines.ts';
 import { compareSeeds, isFinal, type SeedResult, supersedes } from './seed-result.ts';
@@ -127,7 +127,7 @@ export class ResultsLog implements Iterable<SeedResult> {
       truncateOwn(path, lastLine.offset);
       this.bytes = lastLine.offset;
     }
-    const file = new AppendFile(path);
+    const file = appendOwn(path);
     if (isOpen && lastLine.result !== undefined) {
       file.writeNow('\n');
       this.bytes++;

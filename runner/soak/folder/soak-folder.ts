@@ -1,12 +1,12 @@
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { findSource } from '../../settings/project-path.ts';
 import {
-  createFile,
+  claim,
+  createOwn,
   type FileContent,
-  isForeign,
   isTaken,
   removeIfEmpty,
   removeOwn,
@@ -79,8 +79,10 @@ export class SoakFolder {
     }: { readonly shard?: Shard | undefined; readonly digests?: Digests | undefined } = {},
   ): SoakFolder {
     const startedAt = new Date().toISOString();
+    const place = path ?? newFolder(join(out, SOAKS), '', startedAt);
     const record: SoakRecord = {
       schema: 'wavetank.soak-record/1',
+      folder: basename(resolve(place)),
       startedAt,
       versions: versions(),
       plan,
@@ -89,7 +91,6 @@ export class SoakFolder {
       ...(shard === undefined ? {} : { shard }),
       ...(digests && { digests }),
     };
-    const place = path ?? newFolder(join(out, SOAKS), '', startedAt);
     claimFolder(place, `${JSON.stringify(RECORD_FORMAT.stamp(record), null, 2)}\n`);
     return new SoakFolder(place, record);
   }
@@ -175,7 +176,10 @@ export class SoakFolder {
   /** Deletes what states the verdict of an earlier session, which a new one may change. */
   removeSummaries(): void {
     const { summary, figures, junit, text } = SOAK_FILES;
-    for (const name of [summary, figures, junit, text]) removeOwn(this.file(name));
+    const paths = [summary, figures, junit, text].map((name) => this.file(name));
+    // A file of the user's would otherwise stop the soak only at its end.
+    for (const path of paths) claim(path);
+    for (const path of paths) removeOwn(path);
   }
 
   write(name: string, text: FileContent): void {
@@ -201,8 +205,7 @@ export class SoakFolder {
   removeRuns(seed: string): void {
     const path = this.runsOf(seed);
     for (const run of runsIn(path)) if (isReallyIn(this.path, run)) removeRun(run);
-    const workerLog = join(path, 'worker.log');
-    if (!isForeign(workerLog)) removeOwn(workerLog);
+    if (isReallyIn(this.path, path)) removeOwn(join(path, 'worker.log'));
     removeIfEmpty(path);
   }
 
@@ -257,6 +260,6 @@ function claimFolder(path: string, record: string): void {
     );
   }
   StoreError.guard(path, () => makeFolder(path));
-  if (!createFile(file, record))
+  if (!createOwn(file, record))
     throw new UsageError(`another soak has just begun in ${path}: name a new folder`);
 }

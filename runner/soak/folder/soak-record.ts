@@ -26,6 +26,8 @@ export interface SoakPlan {
 /** Content of `soak.json`. */
 export interface SoakRecord {
   readonly schema: 'wavetank.soak-record/1';
+  /** The name of the folder in which it began; absent before 0.11.0. */
+  readonly folder?: string;
   /** ISO 8601, wall time. */
   readonly startedAt: string;
   readonly versions: ReturnType<typeof versions>;

@@ -50,8 +50,9 @@ export function limitSize(out: string, maxBytes: number): SizeLimitResult {
       const size = bytes > maxBytes ? sizeOf(path) : 0;
       if (size === 0) return false;
       remove(path);
-      bytes -= size - sizeOf(path);
-      return true;
+      const freed = size - sizeOf(path);
+      bytes -= freed;
+      return freed > 0;
     });
   const withoutData = deleteWhileTooLarge(
     all,

@@ -28,7 +28,7 @@ function isOfEarlierAttempt(soak: SoakFolder): boolean {
 function remove(soak: SoakFolder): void {
   for (const seed of ifPossible(() => soak.savedSeeds()) ?? []) soak.removeRuns(seed);
   const { record, runs, ...files } = SOAK_FILES;
-  for (const name of Object.values(files)) ifPossible(() => removeOwn(soak.file(name)));
+  for (const name of Object.values(files)) removeOwn(soak.file(name));
   // The record goes last, so that an interrupted deletion is completed by the next one.
   removeOwn(soak.file(record));
   removeIfEmpty(soak.file(runs), soak.path);

@@ -4,8 +4,7 @@ import { renderAddedRun, renderStoreHtml } from '../../../reports/html/html.ts';
 import { linkTo } from '../../../reports/html/link.ts';
 import type { ResultComparison } from '../../../reports/model/comparison.ts';
 import { comparisonPage, comparisonPath } from '../../compare/comparison-page.ts';
-import { AppendFile } from '../../store/append-file.ts';
-import { claim, replaceFile } from '../../store/claim/own-files.ts';
+import { appendOwn, claim, replaceFile } from '../../store/claim/own-files.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { FILES, runsIn } from '../../store/run-folder.ts';
 import { StoreError } from '../../store/store-error.ts';
@@ -74,7 +73,7 @@ function sizeOf(file: string): number {
 
 /** The page shows the last row of a run. */
 function append(out: string, run: string): void {
-  const page = new AppendFile(join(out, INDEX));
+  const page = appendOwn(join(out, INDEX));
   page.append(indexRun(out, run, '').map(renderAddedRun).join(''));
   page.close();
 }

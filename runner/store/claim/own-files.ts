@@ -1,6 +1,6 @@
 /**
  * Wavetank changes only what it has made. No other file of the product replaces, moves or deletes
- * anything, and each function here refuses a path that `ownership.ts` does not recognise.
+ * anything, and each function here refuses a path that `ownership.ts` has not recorded.
  *
  * All of them throw a `StoreError`.
  */
@@ -8,19 +8,20 @@ import { randomUUID } from 'node:crypto';
 import {
   cpSync,
   lstatSync,
-  mkdtempSync,
   renameSync,
   rmdirSync,
   rmSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { AppendFile } from '../append-file.ts';
 import { StoreError } from '../store-error.ts';
-import { isOwn } from './ownership.ts';
+import { FILE_LIST, NOT_OURS, readFileList } from './file-list.ts';
+import { below, Ownership, withoutLinks } from './ownership.ts';
+import { renameOver } from './rename-over.ts';
+import { isTemporary } from './temporary-folders.ts';
 
 /** A text, or the pieces of one that is too large to hold in memory. */
 export type FileContent = string | Iterable<string>;
@@ -36,16 +37,26 @@ export function isTaken(path: string): boolean {
 /** Whether something is at this path that Wavetank has not made. */
 export function isForeign(path: string): boolean {
   // Another process of ours may delete the file between the first two questions.
-  return isTaken(path) && !isOwn(path) && isTaken(path);
+  return isTaken(path) && !new Ownership().isOwn(path) && isTaken(path);
 }
 
 /** Throws unless the path is free or Wavetank's own. */
 export function claim(path: string): void {
-  if (!isForeign(path)) return;
-  throw new StoreError(
-    path,
-    new Error('Wavetank did not make it: move it, or name another folder'),
-  );
+  if (isForeign(path)) throw new StoreError(path, new Error(NOT_OURS));
+}
+
+/** Claims a file that is about to be written, and records it as Wavetank's. */
+export function reserve(path: string): void {
+  claim(path);
+  record([path]);
+}
+
+function record(paths: readonly string[]): void {
+  try {
+    new Ownership().record('wrote', paths);
+  } catch (error) {
+    throw error instanceof StoreError ? error : new StoreError(paths[0] ?? '', error);
+  }
 }
 
 /** A path that was free when this process claimed it, so whatever appears there is its own. */
@@ -63,11 +74,11 @@ export class NewPath {
   }
 }
 
-/** Makes a folder in the system's temporary folder, which `removeOwn` deletes. */
-export function temporaryFolder(
-  use: 'seed' | 'repetition' | 'bench' | `servers-${number}`,
-): string {
-  return StoreError.guard(tmpdir(), () => mkdtempSync(join(tmpdir(), `wavetank-${use}-`)));
+/** Like `createFile`, for a file that Wavetank replaces or deletes later. */
+export function createOwn(path: string, content: string | Uint8Array): boolean {
+  if (isTaken(path)) return false;
+  record([path]);
+  return createFile(path, content);
 }
 
 /** Writes a new file, whole or not at all. Returns false if the path is taken. */
@@ -87,12 +98,12 @@ export function createFile(path: string, content: string | Uint8Array): boolean 
  * text or one new text.
  */
 export function replaceFile(path: string, content: FileContent): void {
-  claim(path);
+  reserve(path);
   const draft = `${path}.${randomUUID()}.new`;
   StoreError.guard(path, () => {
     try {
       writeDraft(draft, typeof content === 'string' ? [content] : content);
-      renameSync(draft, path);
+      renameOver(draft, path);
     } catch (error) {
       rmSync(draft, { force: true });
       throw error instanceof StoreError ? error.cause : error;
@@ -109,6 +120,12 @@ function writeDraft(path: string, pieces: Iterable<string>): void {
   }
 }
 
+/** Opens a file for appending, and creates it if necessary. */
+export function appendOwn(path: string, beforeWrite?: () => void): AppendFile {
+  reserve(path);
+  return new AppendFile(path, beforeWrite);
+}
+
 /** Overwrites the start of a file, which also succeeds on a full disk. */
 export function overwriteOwn(path: string, text: string): void {
   claim(path);
@@ -120,10 +137,31 @@ export function truncateOwn(path: string, bytes: number): void {
   StoreError.guard(path, () => truncateSync(path, bytes));
 }
 
-/** Deletes a file, or a folder with all its content, if it exists. */
+/**
+ * Deletes a file of Wavetank's, or its files in a folder, and the folders that are then empty.
+ * Anything else stays, also another result inside that folder.
+ */
 export function removeOwn(path: string): void {
-  claim(path);
-  StoreError.guard(path, () => rmSync(path, REMOVAL));
+  const real = withoutLinks(path);
+  if (real === undefined) return;
+  if (isTemporary(real)) {
+    StoreError.guard(path, () => rmSync(path, REMOVAL));
+    return;
+  }
+  const ownership = new Ownership();
+  const files = ownership.isOwn(path) ? [path] : ownership.filesIn(path);
+  for (const file of files) StoreError.guard(file, () => rmSync(file, { force: true }));
+  // The user may take the names from now on. A full disk must not fail the deletion.
+  ifPossible(() => ownership.record('deleted', files));
+  for (const folder of new Set([path, dirname(path)])) removeListIfUnused(folder);
+  removeIfEmpty(...below(path).folders, path);
+}
+
+/** A list may still name a file that a kill has prevented, or that the user has deleted. */
+function removeListIfUnused(folder: string): void {
+  const names = readFileList(folder);
+  if (names === undefined || [...names].some((name) => isTaken(join(folder, name)))) return;
+  ifPossible(() => rmSync(join(folder, FILE_LIST)));
 }
 
 /** Deletes each of these folders that is empty, in this order. */
@@ -131,20 +169,34 @@ export function removeIfEmpty(...folders: readonly string[]): void {
   for (const folder of folders) ifPossible(() => rmdirSync(folder));
 }
 
-/** Moves a file or a folder within its file system. Returns false if it no longer exists. */
+/**
+ * Moves a file, or a temporary folder, within its file system. Returns false if it no longer exists.
+ */
 export function moveOwn(from: string, to: string): boolean {
   claim(from);
   claim(to);
+  const { files } = below(from);
+  if (!ifPossible(() => lstatSync(from).isDirectory())) record([to]);
   try {
     renameSync(from, to);
-    return true;
   } catch (error) {
     if (!isTaken(from)) return false;
     throw new StoreError(from, error);
   }
+  record(files.map((file) => join(to, relative(from, file))));
+  return true;
 }
 
-/** Copies a folder, except for the files that already exist at the destination. */
+/**
+ * Copies a folder, except for the files that already exist at the destination. The copy of a file
+ * is Wavetank's only if the original is.
+ */
 export function copyFolder(from: string, to: string): void {
+  const ownership = new Ownership();
+  const copies = below(from)
+    .files.filter((file) => ownership.isOwn(file))
+    .map((file) => join(to, relative(from, file)))
+    .filter((copy) => !isTaken(copy));
   StoreError.guard(to, () => cpSync(from, to, { recursive: true, force: false }));
+  record(copies);
 }

@@ -1,81 +1,124 @@
 /**
- * Decides whether Wavetank has made a file or a folder. The answer comes from the files alone, so it
- * also holds for the results of earlier releases, and for those that were moved or downloaded.
+ * Knows which files Wavetank has written. Each folder lists them (`file-list.ts`), and a file is
+ * listed before it is written, so a kill leaves none behind. No file makes another one Wavetank's.
  */
-import { closeSync, lstatSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { cached } from '../../../base/cached.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { addToFileList, type Change, readFileList } from './file-list.ts';
+import { isIndexPage, startOf } from './file-start.ts';
+import { olderFilesIn } from './older-results.ts';
+import { isTemporary } from './temporary-folders.ts';
 
-/** How the files begin that Wavetank writes into folders that are not its own. */
-const SIGNATURES: readonly (readonly [name: RegExp, start: RegExp])[] = [
-  [
-    /\.html$/,
-    /^<!doctype html>\s+<html lang="en">\s+<head>\s+<meta charset="utf-8">\s+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'/,
-  ],
-  [/^last-passed\.json$/, /^\{("format":\d+,)?"commit":"[^"]*","startedAt":/],
-];
-const SIGNATURE_BYTES = 512;
+/** The files in these subfolders of a run or a sweep are in the list of that result. */
+const PART = /^(?:(?:logs|findings|server-data|\.replay)\/.+|shrunk\/[^/]+)$/;
+const RECORDS = ['run.json', 'report.json'];
 
-/** The uses of temporary folders, which are part of their names. */
-const TEMPORARY = /^wavetank-(?:servers-\d+|seed|repetition|bench)-\w{6}$/;
+/** The ending of an unfinished write, which belongs to the file that it was to replace. */
+const DRAFT = /\.[\da-f-]{36}\.new$/;
 
-/** Whether Wavetank may replace or delete what is at this path. */
-export function isOwn(path: string): boolean {
-  // A link in the path must not lead from one of our folders into one of the user's.
-  const folder = ifPossible(() => realpathSync(dirname(resolve(path))));
-  if (folder === undefined) return false;
-  const name = basename(path);
-  const real = join(folder, name);
-  const stats = lstatSync(real, { throwIfNoEntry: false });
-  if (stats?.isDirectory() ? isOwnTree(real) : stats?.isFile() && hasSignature(real)) return true;
-  // `--folder` may name a folder that has other content, so a soak owns no subfolder.
-  if (!stats?.isDirectory() && hasRecord(folder, 'soak.json')) return true;
-  // A report may have been copied next to a page of the user's.
-  const mayBeOfReport = !name.endsWith('.html');
-  for (let above = folder; above !== dirname(above); above = dirname(above))
-    if (isOwnTree(above) || (mayBeOfReport && hasRecord(above, 'report.json'))) return true;
-  return isSeedLog(real);
+/** CI restores this file alone, and Wavetank then reads it as its own. */
+const LAST_PASSED = {
+  name: 'last-passed.json',
+  start: /^\{("format":\d+,)?"commit":"[^"]*","startedAt":/,
+};
+
+/** The folder whose list is responsible for a file, and the name of the file in that list. */
+interface Entry {
+  readonly folder: string;
+  readonly name: string;
 }
 
-/** Whether a folder is that of a run. */
-export function isOwnRun(folder: string): boolean {
-  return hasRecord(folder, 'run.json');
+interface List {
+  readonly names: Set<string>;
+  /** False while the names are those of an older result. */
+  isSaved: boolean;
 }
 
-/** The folder of a run, or a temporary one. */
-function isOwnTree(folder: string): boolean {
-  if (!TEMPORARY.test(basename(folder))) return isOwnRun(folder);
-  return dirname(folder) === ifPossible(() => realpathSync(tmpdir()));
-}
+/** Reads each list once. Other processes add to the lists, so use one instance for one operation. */
+export class Ownership {
+  private readonly lists = new Map<string, List>();
 
-/** A soak keeps the output of a dead worker in `runs/<seed>/`. */
-function isSeedLog(path: string): boolean {
-  const soak = resolve(path, '../../..');
-  return /[/\\]runs[/\\]\d+[/\\]worker\.log$/.test(path) && hasRecord(soak, 'soak.json');
-}
-
-/** The text is not parsed, so that a truncated record still counts. */
-function hasRecord(folder: string, name: string): boolean {
-  const path = join(folder, name);
-  const isFile = ifPossible(() => lstatSync(path, { throwIfNoEntry: false })?.isFile());
-  const text = isFile ? ifPossible(() => readFileSync(path, 'utf8')) : undefined;
-  return text !== undefined && /"schema":\s*"wavetank\./.test(text);
-}
-
-function hasSignature(path: string): boolean {
-  const [, start] = SIGNATURES.find(([name]) => name.test(basename(path))) ?? [];
-  return start?.test(ifPossible(() => startOf(path)) ?? '') ?? false;
-}
-
-function startOf(path: string): string {
-  const file = openSync(path, 'r');
-  try {
-    const bytes = new Uint8Array(SIGNATURE_BYTES);
-    return new TextDecoder().decode(bytes.subarray(0, readSync(file, bytes)));
-  } finally {
-    closeSync(file);
+  /** Whether Wavetank may replace or delete what is at this path. */
+  isOwn(path: string): boolean {
+    const real = withoutLinks(path);
+    if (real === undefined) return false;
+    if (isTemporary(real)) return true;
+    const stats = ifPossible(() => lstatSync(real));
+    if (stats === undefined || stats.isDirectory() || stats.isSymbolicLink()) return false;
+    const { folder, name } = this.entryOf(real);
+    if (name === LAST_PASSED.name) return LAST_PASSED.start.test(startOf(real));
+    // The results folder is shared with the user, who may have saved a page over the index.
+    if (name === 'index.html' && !isIndexPage(real)) return false;
+    return this.listOf(folder).names.has(name.replace(DRAFT, ''));
   }
+
+  /** Wavetank's files in the folder of a result, or in one of its parts, with the records last. */
+  filesIn(folder: string): string[] {
+    const isRecord = (path: string): number => Number(RECORDS.includes(basename(path)));
+    const own = withoutLinks(folder) ?? '';
+    const isListedHere = (path: string): boolean =>
+      this.entryOf(withoutLinks(path) ?? '').folder.length <= own.length;
+    return below(folder)
+      .files.filter((path) => isListedHere(path) && this.isOwn(path))
+      .sort((a, b) => isRecord(a) - isRecord(b));
+  }
+
+  /** Records a change of files whose folders exist. */
+  record(change: Change, paths: readonly string[]): void {
+    const entries = paths
+      .flatMap((path) => withoutLinks(path) ?? [])
+      .filter((real) => !isTemporary(real))
+      .map((real) => this.entryOf(real))
+      .filter(({ folder, name }) => this.listOf(folder).names.has(name) !== (change === 'wrote'));
+    for (const [folder, changed] of groupBy(entries, (entry) => entry.folder)) {
+      const list = this.listOf(folder);
+      if (!list.isSaved && list.names.size > 0) addToFileList(folder, 'wrote', [...list.names]);
+      list.isSaved = true;
+      const names = changed.map(({ name }) => name);
+      addToFileList(folder, change, names);
+      for (const name of names) list.names[change === 'wrote' ? 'add' : 'delete'](name);
+    }
+  }
+
+  private entryOf(real: string): Entry {
+    let name = basename(real);
+    for (let folder = dirname(real); folder !== dirname(folder); folder = dirname(folder)) {
+      if (PART.test(name) && RECORDS.some((record) => this.listOf(folder).names.has(record)))
+        return { folder, name };
+      name = `${basename(folder)}/${name}`;
+    }
+    return { folder: dirname(real), name: basename(real) };
+  }
+
+  private listOf(folder: string): List {
+    return cached(this.lists, folder, () => {
+      const saved = readFileList(folder);
+      return { names: saved ?? new Set(olderFilesIn(folder)), isSaved: saved !== undefined };
+    });
+  }
+}
+
+/** A link in the path must not lead from one of Wavetank's folders into one of the user's. */
+export function withoutLinks(path: string): string | undefined {
+  const absolute = resolve(path);
+  return ifPossible(() => join(realpathSync(dirname(absolute)), basename(absolute)));
+}
+
+/** What is below a folder at any depth, the deepest folders first. Links are not followed. */
+export function below(folder: string): { files: string[]; folders: string[] } {
+  const [files, folders]: [string[], string[]] = [[], []];
+  const visit = (parent: string): void => {
+    for (const entry of ifPossible(() => readdirSync(parent, { withFileTypes: true })) ?? []) {
+      const path = join(parent, entry.name);
+      if (entry.isDirectory()) visit(path);
+      (entry.isDirectory() ? folders : files).push(path);
+    }
+  };
+  if (ifPossible(() => lstatSync(folder).isDirectory())) visit(folder);
+  return { files, folders };
 }
 
 /** Whether no link leads from `parent` to `path`. */

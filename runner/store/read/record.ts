@@ -9,6 +9,8 @@ import { recordToFormat2, recordToFormat3 } from '../upgrade/record.ts';
 /** Content of `run.json`: enough to repeat the run, and its result. */
 export interface RunRecord {
   readonly schema: 'wavetank.record/1';
+  /** The name of the folder in which it was written; absent before 0.11.0. */
+  readonly folder?: string;
   /** ISO 8601, wall time. */
   readonly startedAt: string;
   readonly versions: Versions;
