@@ -1,6 +1,6 @@
 /** Wavetank changes only what it has made: every writing command runs among files of the user's. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -36,9 +36,18 @@ const IN_RUN = [
   'notes.md',
   'history-of-this-bug.md',
   'logs/notes.md',
+  'logs/my-investigation.log',
+  'logs/tidb-9.log',
+  'history-999.ndjson',
+  'issue.md',
+  'server-data/notes.md',
+  'findings/mine/repro.sql',
   'shrunk/notes.md',
   'findings/mine/notes.md',
 ];
+
+/** The folders that get copies of Wavetank's own files, beside pages and logs of the user's. */
+const WITH_COPIES = ['.', 'site', 'site/logs', 'same', 'store/soak/kept', `store/${RUN}/logs`];
 
 /** Some of these are valid for their names, and one looks like a page of an early release. */
 const CONTENTS = ['', '{}\n', '<html>mine</html>\n', '{"seed":"1"}\n{"se', '4711\n'];
@@ -52,6 +61,15 @@ class Project {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text, { flag: 'wx' });
     this.files.set(name, text);
+  }
+
+  /** Copies files into a folder, unless it has their names already. */
+  copy(files: readonly string[], folder: string): void {
+    for (const file of files) {
+      const name = join(folder, basename(file));
+      if (!existsSync(join(this.cwd, name)))
+        this.add(name, readFileSync(join(this.cwd, file), 'utf8'));
+    }
   }
 
   /** A command may refuse, but must not crash, and must leave each of the user's files as it is. */
@@ -69,7 +87,11 @@ class Project {
       const path = join(this.cwd, name);
       return [name, existsSync(path) ? readFileSync(path, 'utf8') : 'deleted'] as const;
     });
-    expect(new Map(now), line).toEqual(this.files);
+    const changed = now.filter(([name, text]) => text !== this.files.get(name));
+    expect(
+      changed.map(([name]) => name),
+      line,
+    ).toEqual([]);
   }
 }
 
@@ -103,7 +125,16 @@ async function useEveryCommand(
     for (const folder of [saved, run]) project.add(join(folder, name), 'mine');
   project.add('copy/report.json', readFileSync(join(project.cwd, run, FILES.report), 'utf8'));
   project.add('copy/report.html', textOf(0));
+  await addCopies(project, run, first);
+  for (const folder of [saved, run, 'store/soak/a', 'store/soak/a/runs/1'])
+    project.copy(
+      [`${run}/run.json`, `${run}/report.html`, `${run}/logs/tidb-0.log`],
+      `${folder}/old`,
+    );
 
+  for (const out of ['.', 'site'])
+    await project.wavetank(`run ${FAILING} --seed=1 --out=${out}`, 1);
+  await project.wavetank(`${SOAK} --seeds=1 --folder=same --out=same`, 1);
   await project.wavetank('soak --resume=store/soak/a --seeds=1..3 --jobs=1 --no-shrink', 1);
   await project.wavetank('soak merge store/soak/a --folder=results', 1, 2);
   await project.wavetank('soak merge store/soak/a', 1);
@@ -116,6 +147,30 @@ async function useEveryCommand(
   expect(existsSync(join(project.cwd, saved, FILES.run))).toBe(false);
   await project.wavetank('report --prune=1ms', 0);
   expect(SoakFolder.isOne(soak.path)).toBe(false);
+  for (const out of ['.', 'same']) await project.wavetank(`report --prune=1ms --out=${out}`, 0);
+}
+
+/** In turn, the index of a folder is the user's own page, or a copy of one of Wavetank's pages. */
+async function addCopies(project: Project, run: string, first: number): Promise<void> {
+  await project.wavetank(`run ${FAILING} --seed=1 --out=other`, 1);
+  const read = (name: string): string => readFileSync(join(project.cwd, name), 'utf8');
+  const pages = ['<html>mine</html>', read('other/index.html'), read(`${run}/report.html`)];
+  const ofRun = ['run.json', 'report.json', 'plan.yaml', 'checkpoints.txt', 'logs/tidb-0.log'];
+  const ofSoak = ['soak.json', 'summary.json', 'report.html'];
+  for (const [at, folder] of WITH_COPIES.entries()) {
+    project.add(join(folder, 'index.html'), pages[(first + at) % pages.length] ?? '');
+    project.copy(
+      ofRun.map((name) => join(run, name)),
+      folder,
+    );
+    // A soak refuses a folder that has its names.
+    if (folder === 'same') continue;
+    project.copy(
+      ofSoak.map((name) => join('store/soak/a', name)),
+      folder,
+    );
+    project.add(join(folder, 'summary.txt'), 'mine');
+  }
 }
 
 async function useOtherCommands(project: Project, run: string): Promise<void> {
@@ -123,14 +178,14 @@ async function useOtherCommands(project: Project, run: string): Promise<void> {
     'query.sql',
     'CREATE TABLE t (a INT);\nINSERT INTO t VALUES (1);\nSELECT * FROM t ORDER BY a;\n',
   );
-  project.add('plan.yaml', 'faults: [{ at: 3s, until: 4s, fault: kill, target: pd-2 }]\n');
+  project.add('faults.yaml', 'faults: [{ at: 3s, until: 4s, fault: kill, target: pd-2 }]\n');
   project.add(
     'tidb.log',
     '[2026/01/01 00:00:00.000 +00:00] [INFO] [printer.go:47] ["Welcome to TiDB."]\n',
   );
   await project.wavetank(`replay ${run}`, 0);
   await project.wavetank('quota query.sql', 0, 3);
-  await project.wavetank('export --chaos-mesh=plan.yaml', 0);
+  await project.wavetank('export --chaos-mesh=faults.yaml', 0);
   await project.wavetank('explain tidb.log', 0);
   await project.wavetank('reproduce 32624 --quick --jobs=1', 0);
 }

@@ -2,13 +2,15 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { SHARD, seedsOf } from '../../runner/soak/folder/soak-seeds.ts';
 import type { SoakEnding } from '../../runner/soak/summary/soak-end.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
+import { replaceFile } from '../../runner/store/claim/own-files.ts';
+import { versions } from '../../runner/store/version.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 
@@ -19,7 +21,10 @@ let out = '';
 beforeEach(() => {
   out = mkdtempSync(join(tmpdir(), 'wavetank-merge-'));
 });
-afterEach(() => rmSync(out, { recursive: true }));
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(out, { recursive: true });
+});
 
 /** The folder of one shard of seeds 1 to 4. */
 function shardFolder(
@@ -88,7 +93,7 @@ describe('merged shards form one soak', () => {
     const started = JSON.parse(readFileSync(record, 'utf8'));
     writeFileSync(record, JSON.stringify({ ...started, project: '/machine' }));
     mkdirSync(join(first, runDir), { recursive: true });
-    writeFileSync(
+    replaceFile(
       join(first, runDir, 'run.json'),
       '{"schema":"wavetank.record/1","case":"/machine/chaos/jobs.ts"}',
     );
@@ -111,6 +116,44 @@ describe('merged shards form one soak', () => {
     expect([merged.end.ending, merged.end.missing]).toEqual(['stopped', ['2/3', '3/3']]);
     const cut = shardFolder('1/1', '', [sampleResult('1')]);
     expect(mergeSoaks([cut], out, undefined).end.ending).toBe('stopped');
+  });
+
+  /** Each shard and the merge have their commit, or none. */
+  function mergeOn(...commits: readonly (string | undefined)[]): string | undefined {
+    const shards = ['1/2', '2/2'].map((shard, at) => {
+      vi.stubEnv('GITHUB_SHA', commits[at]);
+      return shardFolder(shard, 'complete', []);
+    });
+    vi.stubEnv('GITHUB_SHA', commits[2]);
+    return mergeSoaks(shards, out, undefined).folder.record.versions.commit;
+  }
+
+  test.each([
+    ['a', 'a'],
+    ['a', undefined],
+    [undefined, 'b'],
+  ])('that has the commit of its shards, %s, if the merge has %s', (ofShards, ofMerge) => {
+    expect(mergeOn(ofShards, ofShards, ofMerge)).toBe(ofShards);
+  });
+
+  test.each([
+    [['a', 'b', 'a'], 'the commit is b, not a'],
+    [['a', undefined, 'a'], 'the commit is unknown, not a'],
+    [['a', 'a', 'b'], 'tests commit a, not b'],
+  ])('unless the commits are %j', (commits, problem) => {
+    expect(() => mergeOn(...commits)).toThrow(problem);
+    expect(existsSync(join(out, 'soak'))).toBe(false);
+  });
+
+  test.each([
+    [{ digests: { 'tidb-server': '2' } }, 'file tidb-server differs'],
+    [{ tested: { ...versions(), wavetank: '0.1.0' } }, 'release of Wavetank is 0.1.0'],
+  ])('unless a shard has tested another build: %j', (other, problem) => {
+    const shards = [{}, other].map((own, at) => {
+      const subject = { digests: { 'tidb-server': '1' }, shard: { part: at + 1, of: 2 }, ...own };
+      return SoakFolder.create(out, join(out, `${at}`), PLAN, '1..4', subject).path;
+    });
+    expect(() => mergeSoaks(shards, out, undefined)).toThrow(problem);
   });
 
   test('unless they belong to different soaks', () => {

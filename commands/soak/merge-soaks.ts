@@ -6,11 +6,13 @@ import { differenceOf, sourceRenames } from '../../runner/soak/folder/plan-files
 import { relocateRun, renamePaths } from '../../runner/soak/folder/relocate-run.ts';
 import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakRecord } from '../../runner/soak/folder/soak-record.ts';
 import { formatShard } from '../../runner/soak/folder/soak-seeds.ts';
 import { endOf, plannedSeeds, readSoakState } from '../../runner/soak/state/soak-state.ts';
 import { ENDINGS, type SoakEnd } from '../../runner/soak/summary/soak-end.ts';
 import { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import { copyFolder } from '../../runner/store/claim/own-files.ts';
+import { versions } from '../../runner/store/version.ts';
 
 /** The combined result of several shards. */
 export interface MergedSoak {
@@ -33,12 +35,13 @@ export function mergeSoaks(
   const [first] = sources;
   if (first === undefined) throw new UsageError('soak merge: give the folders of the shards');
   for (const source of sources) assertSamePlan(first, source);
+  const tested = testedBy(first);
   if (path !== undefined && existsSync(path)) {
     throw new UsageError(`--folder: ${path} already exists: name a new folder`);
   }
   const ranges = new Set(sources.map(({ record }) => record.seeds));
   const { plan, digests } = first.record;
-  const merged = SoakFolder.create(out, path, plan, [...ranges].join(','), { digests });
+  const merged = SoakFolder.create(out, path, plan, [...ranges].join(','), { digests, tested });
   const log = new ResultsLog(merged.file(SOAK_FILES.results));
   const ends = sources.map((source) => addShard(source, merged, log));
   log.flush();
@@ -70,12 +73,37 @@ function addShard(
 function assertSamePlan(first: SoakFolder, source: SoakFolder): void {
   const changed = firstChanged(source.record.digests, first.record.digests);
   const difference =
-    differenceOf(source.record.plan, first.record.plan) ?? (changed && `file ${changed} differs`);
+    differenceOfVersions(source.record, first.record) ??
+    differenceOf(source.record.plan, first.record.plan) ??
+    (changed && `file ${changed} differs`);
   if (difference === undefined) return;
   throw new UsageError(
     `soak merge: ${first.path} and ${source.path} are shards of different soaks: ` +
       `in ${source.path} the ${difference}`,
   );
+}
+
+/** The simulated cluster is part of Wavetank, so its release is that of the tested build too. */
+function differenceOfVersions(
+  { versions: own }: SoakRecord,
+  { versions: other }: SoakRecord,
+): string | undefined {
+  const [commit, otherCommit] = [own, other].map((one) => one.commit ?? 'unknown');
+  if (commit !== otherCommit) return `commit is ${commit}, not ${otherCommit}`;
+  if (own.wavetank === other.wavetank) return undefined;
+  return `release of Wavetank is ${own.wavetank}, not ${other.wavetank}`;
+}
+
+/** A merge tests nothing, so it has the commit of its shards. Throws if CI names another one. */
+function testedBy({ path, record }: SoakFolder): SoakRecord['versions'] {
+  const { commit: now, ...ofMerge } = versions();
+  const { commit } = record.versions;
+  if (commit !== undefined && now !== undefined && commit !== now) {
+    throw new UsageError(
+      `soak merge: ${path} tests commit ${commit}, not ${now}: run the shards on this commit`,
+    );
+  }
+  return { ...ofMerge, ...(commit !== undefined && { commit }) };
 }
 
 function copyRuns(source: SoakFolder, merged: SoakFolder): void {

@@ -60,6 +60,8 @@ export interface Indexed {
   readonly case: string;
   /** Its target and seeded defects; absent for a run without a result. */
   readonly tested?: string;
+  /** A digest of the settings that a repetition must share; absent if they are unknown. */
+  readonly settings?: string;
   readonly verdict: VerdictKind;
   readonly cause: string;
   readonly simulatedSeconds: number;
@@ -68,6 +70,8 @@ export interface Indexed {
 
 export interface IndexedRun extends Indexed {
   readonly seed: string;
+  /** The time at which its workload was stopped; absent if it ran to its end. */
+  readonly endedEarlyAtSeconds?: number;
   /** Preset and nemeses. */
   readonly configuration: string;
   /** That of its first violation; empty if valid. A page of an earlier release groups by it. */
@@ -89,6 +93,9 @@ export interface IndexedSoak extends Indexed {
   readonly seeds: string;
   /** A digest of its settings and seeds, which its shards and its repetitions share. */
   readonly planDigest?: string;
+  /** As `passed` and `failed` in its summary; absent if they are unknown. */
+  readonly passedSeeds?: string;
+  readonly failedSeeds?: string;
   /** `2/8`; absent if it is not a shard. */
   readonly shard?: string;
   /** Absent if it has none. */
@@ -122,5 +129,6 @@ export interface IndexedSoak extends Indexed {
 
 export interface IndexedScenario
   extends Pick<ScenarioResult, 'name' | 'verdict' | 'cause' | 'target'> {
-  readonly combinations: readonly Pick<CombinationResult, 'range' | 'seeds'>[];
+  readonly combinations: readonly (Pick<CombinationResult, 'range' | 'seeds'> &
+    Pick<Indexed, 'settings'>)[];
 }

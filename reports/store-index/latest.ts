@@ -9,6 +9,7 @@ import { addHarms, worstFailureFirst } from '../failures/rank.ts';
 import type { FailureGroup, HarmSummary, ShownFailure } from '../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import { describeScenarios } from '../wording/scenario-rows.ts';
+import { supersedes } from './repetition.ts';
 
 const WORST_FIRST: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 
@@ -55,28 +56,8 @@ export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined
 export function currentSoaks(soaks: readonly IndexedSoak[]): IndexedSoak[] {
   return soaks.filter(
     (soak, at) =>
-      !soaks.slice(0, at).some((later) => repeats(later, soak) && isSameNight(later, soak)),
+      !soaks.slice(0, at).some((later) => isSameNight(later, soak) && supersedes(later, soak)),
   );
-}
-
-/**
- * Only a repetition supersedes a soak: it has the same settings and seeds, and has got at least as
- * far. A merged soak supersedes its shards in the same way.
- */
-function repeats(later: IndexedSoak, soak: IndexedSoak): boolean {
-  const { planDigest, shard } = later;
-  if (planDigest === undefined || planDigest !== soak.planDigest) return false;
-  // An unknown result does not show that a failure is gone.
-  if (later.verdict === 'unknown' && soak.verdict === 'invalid') return false;
-  if (shard === undefined && soak.shard !== undefined) return later.verdict !== 'unknown';
-  const done = finishedSeeds(later);
-  return shard === soak.shard && finishedSeeds(soak).every((seeds, at) => seeds <= (done[at] ?? 0));
-}
-
-/** Of each combination, or of the whole soak if it has none. */
-function finishedSeeds({ scenarios, outcomes }: IndexedSoak): number[] {
-  const each = scenarios?.flatMap(({ combinations }) => combinations.map(({ seeds }) => seeds));
-  return each ?? [outcomes.reduce((sum, [, seeds]) => sum + seeds, 0)];
 }
 
 function startOf({ startedAt }: Result): number {

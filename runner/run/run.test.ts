@@ -61,6 +61,7 @@ describe('a run', () => {
       'plan.yaml',
       'report.json',
       'run.json',
+      'wavetank-files.txt',
     ]);
     const record = new RunFolder(summary.runDir).readRecord();
     expect(record).toMatchObject({ options, summary: { verdict: 'valid', hash: summary.hash } });

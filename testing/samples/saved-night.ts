@@ -7,6 +7,7 @@ import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts'
 import type { Shard } from '../../runner/soak/folder/soak-seeds.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
+import { replaceFile } from '../../runner/store/claim/own-files.ts';
 import { sampleEnd } from './sample-soak.ts';
 
 /**
@@ -34,8 +35,8 @@ export function saveNight(
   writeFileSync(join(path, 'soak.json'), JSON.stringify({ ...record, startedAt }));
   for (const { runDir } of results.filter(({ outcome }) => outcome === 'invalid')) {
     mkdirSync(join(path, runDir), { recursive: true });
-    writeFileSync(join(path, runDir, 'run.json'), '{}');
-    writeFileSync(join(path, runDir, 'report.html'), `<h1>${runDir}</h1>`);
+    replaceFile(join(path, runDir, 'run.json'), '{}');
+    replaceFile(join(path, runDir, 'report.html'), `<h1>${runDir}</h1>`);
   }
   const folder = SoakFolder.open(path);
   const log = new ResultsLog(folder.file(SOAK_FILES.results));

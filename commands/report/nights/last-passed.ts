@@ -6,13 +6,16 @@ import { describeNight } from '../../../reports/failures/novelty.ts';
 import { PASSED_NIGHT_FORMAT, readPassedNight } from '../../../runner/soak/read/last-passed.ts';
 import { replaceFile } from '../../../runner/store/claim/own-files.ts';
 import { versions } from '../../../runner/store/version.ts';
+import type { NightSoak } from './read-night.ts';
 
 export const LAST_PASSED = 'last-passed.json';
 
-export function recordPassedNight(out: string, startedAt: string): void {
-  const { commit } = versions();
-  if (commit === undefined) return;
-  const night = PASSED_NIGHT_FORMAT.stamp({ commit, startedAt });
+/** Records the commit that the soaks have tested, if they all name the same one. */
+export function recordPassedNight(out: string, soaks: readonly NightSoak[]): void {
+  const [first] = soaks;
+  const commit = first?.commit;
+  if (!first || commit === undefined || soaks.some((soak) => soak.commit !== commit)) return;
+  const night = PASSED_NIGHT_FORMAT.stamp({ commit, startedAt: first.report.startedAt });
   replaceFile(join(out, LAST_PASSED), `${JSON.stringify(night)}\n`);
 }
 

@@ -10,6 +10,8 @@ import {
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SeedResult } from '../../../runner/soak/folder/seed-result.ts';
+import { readPassedNight } from '../../../runner/soak/read/last-passed.ts';
+import { replaceFile } from '../../../runner/store/claim/own-files.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../../testing/samples/sample-soak.ts';
@@ -167,11 +169,45 @@ function saveRun(soak: string, seed: string, files: Readonly<Record<string, numb
   const run = join(soak, `runs/${seed}/ledger/20261121T094631Z-${seed}`);
   mkdirSync(join(run, 'server-data'), { recursive: true });
   const stored = join(import.meta.dirname, '../../../testing/releases/0.7.0/kept/ledger');
-  writeFileSync(join(run, 'run.json'), readFileSync(join(stored, '20270104T054800Z-1/run.json')));
+  replaceFile(
+    join(run, 'run.json'),
+    readFileSync(join(stored, '20270104T054800Z-1/run.json'), 'utf8'),
+  );
   for (const [name, megabytes] of Object.entries(files))
-    writeFileSync(join(run, name), Buffer.alloc(megabytes * 2 ** 20));
+    replaceFile(join(run, name), ' '.repeat(megabytes * 2 ** 20));
   return run;
 }
+
+describe('report --night records as passed', () => {
+  const passed = (): string | undefined => readPassedNight(join(store, 'last-passed.json'))?.commit;
+
+  test('the commit that the soaks have tested', async () => {
+    soakOn(1, VALID);
+    vi.stubEnv('GITHUB_SHA', 'b'.repeat(40));
+    await night();
+    expect(passed()).toBe('a'.repeat(40));
+  });
+
+  test('no commit if the soaks have tested different ones, or an unknown one', async () => {
+    soakOn(1, VALID);
+    vi.stubEnv('GITHUB_SHA', 'b'.repeat(40));
+    soakOn(1, VALID, 'all');
+    await night();
+    vi.stubEnv('GITHUB_SHA', undefined);
+    soakOn(2, VALID);
+    vi.stubEnv('GITHUB_SHA', 'b'.repeat(40));
+    await night();
+    expect(passed()).toBeUndefined();
+  });
+
+  test('no commit that has no soak, whose night is unknown', async () => {
+    soakOn(1, VALID);
+    vi.stubEnv('GITHUB_RUN_ID', undefined);
+    vi.stubEnv('GITHUB_SHA', 'b'.repeat(40));
+    expect((await night()).summary).toMatch(/^### \? unknown/);
+    expect(passed()).toBeUndefined();
+  });
+});
 
 describe('report --prune', () => {
   const prune = () => wavetankIn(project, 'report', '--prune=14d');

@@ -64,6 +64,5 @@ function reportNight(out: string): void {
   writeGithubNote({ summary, annotations: '' });
   writeStepOutputs({ title, body });
   process.stdout.write(`${body}\n`);
-  const [first] = night.soaks;
-  if (night.verdict === 'valid' && first) recordPassedNight(out, first.report.startedAt);
+  if (night.verdict === 'valid') recordPassedNight(out, night.soaks);
 }

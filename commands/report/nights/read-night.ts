@@ -19,6 +19,8 @@ import { type NightNote, readNightNotes } from './night-notes.ts';
 export interface NightSoak {
   readonly name: string;
   readonly report: SoakReport;
+  /** The commit that it has tested, if it is known. */
+  readonly commit: string | undefined;
   /** False if it was killed, for example at the time limit of its step. */
   readonly hasEnded: boolean;
 }
@@ -61,6 +63,7 @@ export function readNight(out: string): Night {
   const soaks = read.map(({ folder, status, report }) => ({
     name: basename(folder.path),
     report,
+    commit: folder.record.versions.commit,
     hasEnded: status === 'ended',
   }));
   const indexed = read.map(({ folder, report }) => ({
@@ -107,10 +110,12 @@ function stampOf({ record }: SoakFolder): NightStamp {
   return { startedAt: record.startedAt, ...record.versions };
 }
 
-/** A job in which no soak began must not report the night before it. */
+/** A job in which no soak began must not report the night before it, or that of another commit. */
 function stampOfNight(newest: SoakFolder | undefined): NightStamp {
   const now = { startedAt: new Date().toISOString(), ...versions() };
-  return now.ciRun === undefined && newest !== undefined ? stampOf(newest) : now;
+  if (now.ciRun !== undefined || newest === undefined) return now;
+  const { commit = now.commit } = newest.record.versions;
+  return commit === (now.commit ?? commit) ? stampOf(newest) : now;
 }
 
 function readSteps(): z.infer<typeof STEPS> {

@@ -76,7 +76,13 @@ export class SoakFolder {
     {
       shard,
       digests,
-    }: { readonly shard?: Shard | undefined; readonly digests?: Digests | undefined } = {},
+      tested = versions(),
+    }: {
+      readonly shard?: Shard | undefined;
+      readonly digests?: Digests | undefined;
+      /** The versions with which its seeds run, if not those of this process. */
+      readonly tested?: SoakRecord['versions'];
+    } = {},
   ): SoakFolder {
     const startedAt = new Date().toISOString();
     const place = path ?? newFolder(join(out, SOAKS), '', startedAt);
@@ -84,7 +90,7 @@ export class SoakFolder {
       schema: 'wavetank.soak-record/1',
       folder: basename(resolve(place)),
       startedAt,
-      versions: versions(),
+      versions: tested,
       plan,
       seeds,
       project: process.cwd(),

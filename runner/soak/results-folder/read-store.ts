@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
@@ -28,6 +27,7 @@ import type { SoakReport } from '../summary/soak-report.ts';
 import { rowsOfSoak } from '../summary/soak-rows.ts';
 import { targetOfSoak } from '../summary/soak-target.ts';
 import { testedBySoak } from '../summary/soak-totals.ts';
+import { digestOfPlan, settingsOfPlan, settingsOfRun, verdictsOfSeeds } from './what-was-tested.ts';
 
 const COMMIT_CHARS = 8;
 const CAUSE_CHARS = 240;
@@ -88,6 +88,8 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
     case: labelOfRun(options),
     ...(summary && { tested: testedByRun(summary) }),
     seed: options.seed,
+    settings: settingsOfRun(options),
+    ...(summary?.endedEarly && { endedEarlyAtSeconds: summary.endedEarly.atSeconds }),
     verdict,
     cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,
     simulatedSeconds: summary?.simulatedSeconds ?? 0,
@@ -156,9 +158,9 @@ export function indexSoak(out: string, soak: SoakFolder, report = reportSoFar(so
     simulatedSeconds: report?.simulatedSeconds ?? 0,
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
-    planDigest: createHash('sha256')
-      .update(JSON.stringify([record.plan, record.seeds]))
-      .digest('hex'),
+    planDigest: digestOfPlan(record),
+    settings: settingsOfPlan(record.plan),
+    ...(report && verdictsOfSeeds(soak, report)),
     ...(record.shard && { shard: formatShard(record.shard) }),
     runTimeUs: record.plan.swarm.runTime.toUs,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
@@ -190,9 +192,13 @@ function standingOf(
       return { verdict: 'unknown', cause: `shard ${formatShard(shard)} is not merged` };
     return { verdict: result.verdict, cause: result.cause };
   };
-  const scenarios = plan.scenarios?.map(({ name }) => {
+  const scenarios = plan.scenarios?.map(({ name, combinations: planned }) => {
     const result = report?.scenarios?.find((one) => one.name === name);
-    const combinations = result?.combinations.map(({ range, seeds }) => ({ range, seeds })) ?? [];
+    const combinations = planned.map((one, at) => ({
+      range: one.seeds,
+      seeds: result?.combinations[at]?.seeds ?? 0,
+      settings: settingsOfPlan(one.plan),
+    }));
     return { name, target: result?.target ?? '', ...decided(result), combinations };
   });
   return { ...decided(report), ...(scenarios && { scenarios }) };

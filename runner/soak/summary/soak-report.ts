@@ -65,6 +65,10 @@ export interface SoakReport {
     /** Finished seeds that the last session found when it resumed the soak; absent if none. */
     readonly earlier?: number;
     readonly outcomes: Readonly<Record<SoakOutcome, number>>;
+    /** Those that ran to their end and were valid: `1..9/2,12` has 1, 3, 5, 7, 9 and 12. */
+    readonly passed?: string;
+    /** Those that were not valid, in the same form. Both are absent before 0.11.0. */
+    readonly failed?: string;
   };
   /** Total virtual time of all seeds. */
   readonly simulatedSeconds: number;
@@ -208,6 +212,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
       ...(endedEarly > 0 && { endedEarly }),
       ...(earlierSeeds > 0 && { earlier: earlierSeeds }),
       outcomes: { ...outcomes },
+      ...summary.seedVerdicts.fields(),
     },
     simulatedSeconds: summary.simulatedSeconds,
     wallSeconds: end.wallSeconds,

@@ -10,6 +10,7 @@ import { CombinationTotals } from '../scenarios/totals.ts';
 import { ExampleSeeds } from './example-seeds.ts';
 import { ExpectedTotals } from './expected-findings.ts';
 import { SeedTable } from './seed-table.ts';
+import { SeedVerdicts } from './seed-verdicts.ts';
 import { CoverageTotals } from './soak-coverage.ts';
 import { DimensionTotals } from './soak-dimensions.ts';
 import { ReachabilityTotals } from './soak-reachability.ts';
@@ -49,6 +50,7 @@ export class SoakSummary {
   readonly reachability = new ReachabilityTotals();
   readonly expected = new ExpectedTotals();
   readonly examples = new ExampleSeeds();
+  readonly seedVerdicts = new SeedVerdicts();
   readonly table = new SeedTable();
   /** By the index of each combination that has a result; empty without scenarios. */
   readonly combinations = new Map<number, CombinationTotals>();
@@ -78,6 +80,7 @@ export class SoakSummary {
     for (const line of result.shortfalls ?? []) this.shortfalls.add(line);
     if (reach !== undefined) this.addReach(reach);
     if (base !== undefined) this.addComparison(base);
+    this.seedVerdicts.add(result);
     this.coverage.add(result);
     this.dimensions.add(result);
     this.reachability.add(result);
