@@ -1,6 +1,7 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 import { openEvidence } from '../observe/evidence/open-evidence.ts';
@@ -24,13 +25,17 @@ const byFlag: Seed = async (path, positions) => {
   return [log?.take('alarm').length, log?.take('crash').length];
 };
 
-const byCommand: Seed = async (path, positions) => {
+function collectorOf(path: string, positions?: LogPositions): LogCollector {
   const folder = temporaryFolder();
   const file = join(folder, 'servers.yaml');
   const tidb = { running: { db: '127.0.0.1:1' }, log: ['cat', path] };
   appendFileSync(file, `address: mysql://root@127.0.0.1:1\nservers: ${JSON.stringify({ tidb })}`);
   const servers = existingServers(readServersFile(file) as ServersFile);
-  const collector = new LogCollector(servers, folder, () => {}, positions);
+  return new LogCollector(servers, folder, () => {}, positions);
+}
+
+const byCommand: Seed = async (path, positions) => {
+  const collector = collectorOf(path, positions);
   await collector.start();
   await collector.collect();
   const [log] = collector.logs.keys();
@@ -50,4 +55,17 @@ test.each([
   expect(await after('panic: last week')).toEqual([0, 0]);
   expect(await after(`${RACE}\npanic: nil map`)).toEqual([1, 1]);
   expect(await after(entryLine('Welcome to TiDB.'))).toEqual([0, 0]);
+});
+
+test('a rotation that hides lines from a log command leaves it unknown whether a server crashed', async () => {
+  const path = join(temporaryFolder(), 'tidb.log');
+  writeFileSync(path, `${entryLine('before the run')}\n`);
+  const collector = collectorOf(path);
+  await collector.start();
+  writeFileSync(path, `${entryLine('after the rotation')}\n`);
+  await collector.collect();
+  expect(new ContractChecker().uptimeResult(collector.uptime())).toMatchObject({
+    verdict: 'unknown',
+    cause: expect.stringContaining('the log of db was rotated, so a crash may be missing'),
+  });
 });

@@ -40,6 +40,7 @@ function openerWith(keeper: ClusterKeeper | undefined): OpenCluster {
   return async ({ options, kind }, folder, observer, placement) => {
     const { isUnattended = false, isRepetition, out } = placement;
     const stopping = (): boolean => observer.stopping() || observer.finishing?.() === 'interrupt';
+    await keeper?.lookAgain();
     // A soak has checked its base before its first seed.
     if (!isUnattended) await checkBase(options, { say: (text) => observer.say(text), stopping });
     const builds = options.base === undefined || isRepetition ? undefined : buildsOf(options);
@@ -85,7 +86,18 @@ function disposalOf(
 ): Pick<OpenRun, 'abandon' | 'release'> {
   const { cluster, fileText } = input;
   const stop = async (): Promise<void> => cluster.stop();
-  if (fileText === undefined) return { abandon: stop };
+  if (fileText === undefined) {
+    if (keeper === undefined) return { abandon: stop };
+    const release: OpenRun['release'] = async (result, saveLate) => {
+      if (compose(result.checks).verdict !== 'valid') return result;
+      keeper.watch(async () => {
+        await cluster.servers.lookAgain?.();
+        return saveIfFailed(cluster, result, saveLate);
+      });
+      return result;
+    };
+    return { abandon: stop, release };
+  }
   if (keeper !== undefined) {
     const { seeds: earlierSeeds } = keeper;
     keeper.take();
@@ -135,22 +147,34 @@ async function keepingCluster(
   keeper: ClusterKeeper,
   saveLate: SaveLate,
 ): Promise<PhasesResult> {
-  const rechecked = (log: (line: LogLine) => void): PhasesResult => {
-    cluster.drainLogs((node, line, atUs = cluster.nowUs()) => log({ node, line, atUs }));
-    return { ...result, ...result.recheck?.() };
-  };
   if (!leavesClusterUsable(result)) {
     await keeper.close();
-    return rechecked((line) => observer.log(line));
+    return rechecked(cluster, result, (line) => observer.log(line));
   }
-  keeper.keep(options.seed, async () => {
-    const lines: LogLine[] = [];
-    const late = rechecked((line) => lines.push(line));
-    const hasFailed = compose(late.checks).verdict === 'invalid';
-    if (hasFailed) await saveLate(withServers(late, { failedAfterRun: true }), lines);
-    return hasFailed;
-  });
+  keeper.keep(options.seed, () => saveIfFailed(cluster, result, saveLate));
   return result;
+}
+
+/** Saves a second run if the servers have failed since the result, and resolves to whether so. */
+async function saveIfFailed(
+  cluster: RealInput['cluster'],
+  result: PhasesResult,
+  saveLate: SaveLate,
+): Promise<boolean> {
+  const lines: LogLine[] = [];
+  const late = rechecked(cluster, result, (line) => lines.push(line));
+  const hasFailed = compose(late.checks).verdict === 'invalid';
+  if (hasFailed) await saveLate(withServers(late, { failedAfterRun: true }), lines);
+  return hasFailed;
+}
+
+function rechecked(
+  cluster: RealInput['cluster'],
+  result: PhasesResult,
+  log: (line: LogLine) => void,
+): PhasesResult {
+  cluster.drainLogs((node, line, atUs = cluster.nowUs()) => log({ node, line, atUs }));
+  return { ...result, ...result.recheck?.() };
 }
 
 function leavesClusterUsable({ checks, contract }: PhasesResult): boolean {

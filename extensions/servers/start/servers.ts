@@ -109,6 +109,8 @@ export interface Servers {
   /** Ends the processes, and resolves to the folder with their data, which `stop` removes. */
   halt?(): Promise<string>;
   stop(): Promise<void>;
+  /** After `stop`, looks for crashes since then in servers that go on running. Never rejects. */
+  lookAgain?(): Promise<void>;
   /** Their crashes so far. Only those of started servers are complete before `stop`. */
   uptime?(history?: ServerHistory): ServersUptime;
 }

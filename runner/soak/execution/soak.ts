@@ -211,10 +211,10 @@ class Soak {
     folder.removeSummaries();
   }
 
-  /** Logs the failures of a local cluster after the end of a valid seed. */
+  /** Logs the failures of real servers after the end of a valid seed. */
   private async addLateFailures(): Promise<void> {
     const { folder, progress } = this.request;
-    if (!plansOf(folder.record.plan).some(isLocal)) return;
+    if (plansOf(folder.record.plan).every(({ swarm }) => targetOf(swarm.pins).isSimulated)) return;
     for (const seed of folder.savedSeeds()) {
       const isOver = !this.running.has(seed) && this.log.get(seed)?.outcome === 'valid';
       const found = isOver ? await recoverFinding(folder.runsOf(seed)) : undefined;

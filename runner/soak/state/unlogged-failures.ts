@@ -30,11 +30,11 @@ export function includeUnloggedFailures(
   return ofRuns.map(({ runDir }) => folder.file(runDir));
 }
 
-/** A local cluster outlives a valid seed. If it then fails, its worker saves a second run. */
+/** Real servers outlive a valid seed. If they then fail, its worker saves a second run. */
 export function mayHaveUnloggedFailure(folder: SoakFolder, log: ResultsLog, seed: string): boolean {
   if (!log.isFinal(seed)) return true;
-  const isLocal = targetOf(planOfSeed(folder.record.plan, seed).swarm.pins).place.kind === 'local';
-  return isLocal && log.get(seed)?.outcome === 'valid';
+  const { isSimulated } = targetOf(planOfSeed(folder.record.plan, seed).swarm.pins);
+  return !isSimulated && log.get(seed)?.outcome === 'valid';
 }
 
 type Recovered = Omit<SeedResult, 'soakSeconds'>;

@@ -42,6 +42,11 @@ export class CommandLog {
     return { lines: lines ?? [], hasGap: lines === undefined };
   }
 
+  /** After `markStart`. */
+  get start(): LogEnd {
+    return endOf(this.before);
+  }
+
   /** After `newLines`. */
   get end(): LogEnd {
     return endOf(this.after);

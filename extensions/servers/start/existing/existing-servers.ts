@@ -3,6 +3,7 @@ import type { PlannedFault } from '../../../../nemesis/faults/fault.ts';
 import { parametersOf } from '../../../../nemesis/faults/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
 import { type Address, parseAddress } from '../../../../runner/settings/address.ts';
+import { removeOwn } from '../../../../runner/store/claim/own-files.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../connect/components.ts';
 import { httpCheck, portCheck } from '../../connect/health-checks.ts';
 import { HealthProbe } from '../../connect/health-probe.ts';
@@ -17,6 +18,7 @@ import type { LogPositions } from '../../logs/log-positions.ts';
 import type { ServerLog } from '../../logs/server-log.ts';
 import type { ServerHistory } from '../../logs/unplanned-exits.ts';
 import type { KeepUpLimit } from '../../process/cluster-file.ts';
+import { createWorkFolder } from '../../process/orphans.ts';
 import { nameOf } from '../addressed-servers.ts';
 import type { Intent, Servers, ServersUptime } from '../servers.ts';
 import { CommandFault } from './command-fault.ts';
@@ -174,6 +176,29 @@ export class ExistingServers implements Servers {
   stop(): Promise<void> {
     this.stopping ??= this.cleanUp();
     return this.stopping;
+  }
+
+  async lookAgain(): Promise<void> {
+    const folder = createWorkFolder();
+    await this.collector.collectAgain(folder);
+    removeOwn(folder);
+    const looks = this.servers.map(async (server) => {
+      const hasRestarted = await this.uptimes.get(server.name)?.hasRestartedAgain();
+      if (hasRestarted || (await this.hasClosedPort(server))) this.collector.addLateExit(server.name);
+    });
+    await Promise.all(looks);
+  }
+
+  /** Whether a server refuses connections on the port on which its probe has last reached it. */
+  private async hasClosedPort({ name, endpoint, alive }: ExistingServer): Promise<boolean> {
+    const isProbedByPort = alive === undefined || alive[0] === 'port';
+    if (endpoint === null || !isProbedByPort || !this.probes.get(name)?.isHealthy) return false;
+    return portCheck(endpoint)
+      .run()
+      .then(
+        () => false,
+        (error: NodeJS.ErrnoException) => error.code === 'ECONNREFUSED',
+      );
   }
 
   uptime(history?: ServerHistory): ServersUptime {

@@ -11,6 +11,7 @@ import { CommandLog, type NewLines } from './command-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
 
 const LOG_LIMIT_MS = 30_000;
+const MAY_HIDE_CRASH = 'so a crash may be missing: let its log command print the older files too';
 
 /**
  * Fetches the logs of the existing servers that have a `log` command, and finds crashes in them.
@@ -76,13 +77,37 @@ export class LogCollector {
     await Promise.all(collected);
   }
 
+  /**
+   * Reads the lines that were logged since `collect`. If that fails, the next seed meets the same
+   * problem and reports it.
+   */
+  async collectAgain(folder: string): Promise<void> {
+    const collected = [...this.logs.keys()].map(async (reader) => {
+      const server = this.servers.find(({ name }) => name === reader.node);
+      const since = this.positions?.commands.get(reader.node);
+      if (server?.log === undefined || since === undefined) return;
+      const log = new CommandLog(commandFor(server, server.log, LOG_LIMIT_MS), folder);
+      const added = await log.markStart(since).catch(() => undefined);
+      if (added !== undefined) this.read(reader, added);
+      if (added?.hasGap === false) this.positions?.commands.set(reader.node, log.start);
+      log.dispose();
+    });
+    await Promise.all(collected);
+  }
+
+  /** A server has gone down after the run, so no fault of the run explains it. */
+  addLateExit(node: string): void {
+    if (this.crashes.some((crash) => crash.node === node)) return;
+    this.crashes.push(silentCrash(node, 'went down', `${node} went down after the run`));
+  }
+
   private hasLog(name: string): boolean {
     return [...this.logs.keys()].some(({ node }) => node === name);
   }
 
   private read(reader: ServerLog, { lines, hasGap }: NewLines): void {
     const { node } = reader;
-    if (hasGap) this.notes.push(`the log of ${node} was rotated, so lines may be missing`);
+    if (hasGap) this.blindSpot ??= `the log of ${node} was rotated, ${MAY_HIDE_CRASH}`;
     for (const line of lines) reader.push(line);
     reader.flush();
     this.crashes.push(...reader.take('crash').map((report) => describeCrash(node, report)));

@@ -13,6 +13,8 @@ const PRECISION_MS = 2000;
 export class UptimeWatch {
   /** A time at which the server was up; NaN if it does not tell its uptime. */
   private readonly upAtMs: Promise<number>;
+  /** The start of the server, by the uptime that `hasRestarted` has read. */
+  private startedAtMs = Number.NaN;
 
   constructor(private readonly options: SessionOptions) {
     this.upAtMs = this.readMs().then((ms) => (Number.isNaN(ms) ? ms : performance.now()));
@@ -21,7 +23,15 @@ export class UptimeWatch {
   async hasRestarted(): Promise<boolean> {
     const upAtMs = await this.upAtMs;
     const elapsedMs = performance.now() - upAtMs;
-    return (await this.readMs()) + PRECISION_MS < elapsedMs;
+    const uptimeMs = await this.readMs();
+    this.startedAtMs = performance.now() - uptimeMs;
+    return uptimeMs + PRECISION_MS < elapsedMs;
+  }
+
+  /** Whether it has restarted since `hasRestarted`. */
+  async hasRestartedAgain(): Promise<boolean> {
+    const nowMs = performance.now();
+    return nowMs - (await this.readMs()) > this.startedAtMs + PRECISION_MS;
   }
 
   private readMs(): Promise<number> {

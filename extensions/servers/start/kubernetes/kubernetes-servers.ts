@@ -209,6 +209,15 @@ export class KubernetesServers implements Servers {
     return this.stopping;
   }
 
+  /** If Kubernetes cannot be reached, the next seed meets the same problem and reports it. */
+  async lookAgain(): Promise<void> {
+    const api = new ApiServer(this.api.namespace);
+    await findCluster(api, this.cluster.cluster)
+      .then((cluster) => this.states.poll(cluster))
+      .catch(() => undefined);
+    api.close();
+  }
+
   uptime(): ServersUptime {
     const unread = this.podLogs.find(({ error }) => error !== undefined);
     const blindSpot =

@@ -48,7 +48,7 @@ let controllers: Controllers;
 beforeAll(async () => {
   [database, pd] = await Promise.all([startExistingMariaDb(), MockPd.start(), kubernetes.start()]);
   const pods = [
-    ...['plain', 'panic', 'stubborn', 'long', 'hang'].flatMap((cluster) => podsOf('v1', cluster)),
+    ...['plain', 'panic', 'stubborn', 'long', 'hang', 'late'].flatMap((cluster) => podsOf('v1', cluster)),
     ...['two', 'ready'].flatMap((cluster) => podsOf('v2', cluster)),
   ];
   const portOf = (_: string, port: number) => (port === PD_PORT ? pd.port : database.port);
@@ -242,6 +242,17 @@ describe.concurrent('with Chaos Mesh', () => {
           'tikv-1 crashed: Error, exit code 1 (dead server: tikv Error exit code N)',
       },
     ]);
+  });
+
+  test('a crash after the end of a seed is seen by a second look', async ({ expect }) => {
+    const address = parseClusterAddress('kubernetes:default/late');
+    const servers = await KubernetesServers.open(address, () => {});
+    await servers.stop();
+    controllers.exit('late-tikv-1', 1);
+    const restarts = async () => (await controllers.statusOf('late-tikv-1'))?.restartCount;
+    await expect.poll(restarts, POLLING).toBe(1);
+    await servers.lookAgain();
+    expect(servers.uptime().crashes).toMatchObject([{ node: 'tikv-1' }]);
   });
 
   test('a crash that only the log shows is a finding too', async () => {

@@ -50,8 +50,9 @@ export class PodStates {
     if (START_SCRIPT_TIMEOUT.test(line)) this.failedStarts.push(node);
   }
 
-  async poll(): Promise<void> {
-    const pods = await this.cluster.listPods();
+  /** @param cluster the same cluster, if it is reached through another connection */
+  async poll(cluster = this.cluster): Promise<void> {
+    const pods = await cluster.listPods();
     const isFirst = this.pods === undefined;
     this.pods = pods;
     for (const member of this.cluster.members) {

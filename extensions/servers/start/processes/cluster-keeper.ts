@@ -18,6 +18,8 @@ export class ClusterKeeper {
   private kept: { readonly servers: StartedServers; readonly shape: string } | undefined =
     undefined;
   private recheck: Recheck | undefined = undefined;
+  /** Of the last seed on servers that Wavetank has not started. */
+  private lastLook: Recheck | undefined = undefined;
 
   /** The kept cluster if it differs from that of the file only in its SQL set-up, or a new one. */
   async open(
@@ -45,8 +47,20 @@ export class ClusterKeeper {
     this.recheck = recheck;
   }
 
+  /** The seed has passed, but answers for its existing servers until `lookAgain` or `close`. */
+  watch(lastLook: Recheck): void {
+    this.lastLook = lastLook;
+  }
+
+  async lookAgain(): Promise<void> {
+    const { lastLook } = this;
+    this.lastLook = undefined;
+    await lastLook?.();
+  }
+
   /** Resolves to whether the cluster has failed since its last seed. */
   async close(): Promise<boolean> {
+    await this.lookAgain();
     const { kept, recheck } = this;
     this.kept = undefined;
     this.recheck = undefined;
