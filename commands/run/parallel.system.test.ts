@@ -40,7 +40,7 @@ test('six processes with one seed and one store all succeed, and are indexed', a
   const index = readFileSync(join(out, 'index.html'), 'utf8');
   const listed = [...index.matchAll(/✓ valid .* bank\/([\w-]+)/g)].map(([, name]) => name);
   expect(new Set(listed)).toEqual(new Set(runs.map((run) => basename(run))));
-  expect(readdirSync(out).sort()).toEqual(['bank', 'index.html']);
+  expect(readdirSync(out).sort()).toEqual(['bank', 'index.html', 'wavetank-files.txt']);
 });
 
 describe('when one worker fails while another is busy, no worker is left', () => {

@@ -1,8 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunOptions } from '../../runner/settings/options.ts';
+import { FILE_LIST, LIST_HEADER } from '../../runner/store/claim/file-list.ts';
 import { TRACE_VERSION } from '../../runner/store/version.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
+
+const WRITTEN = `${LIST_HEADER}\nwrote run.json\nwrote history-000.ndjson\n`;
 
 /**
  * Behaviour of a scripted worker, instead of a run:
@@ -101,6 +104,7 @@ function replay(folder) {
 
 function run(seed, folder, options) {
   mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, '${FILE_LIST}'), ${JSON.stringify(WRITTEN)});
   const record = { schema: 'wavetank.record/1', startedAt: new Date().toISOString(), options,
     versions: { wavetank: '', node: '', trace: ${TRACE_VERSION} }, platform: '' };
   const keep = (more) =>

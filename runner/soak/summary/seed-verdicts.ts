@@ -1,4 +1,5 @@
 import { formatSeedSet } from '../../../reports/store-index/seed-set.ts';
+import { isSeed } from '../../store/run-folder.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
 
 /** Which seeds of a soak have passed and which have not, so that a later soak can clear a failure. */
@@ -7,6 +8,8 @@ export class SeedVerdicts {
   private readonly failed = new Seeds();
 
   add({ seed, outcome, endedEarly, isCutShort, newerGenerator }: SeedResult): void {
+    // The log may have been edited.
+    if (!isSeed(seed)) return;
     if (outcome !== 'valid') this.failed.add(seed);
     // A newer generator gives the seed other settings than the plan says.
     else if (!endedEarly && !isCutShort && !newerGenerator) this.passed.add(seed);

@@ -12,7 +12,7 @@ export const FILE_LIST = 'wavetank-files.txt';
 
 export const NOT_OURS = 'Wavetank did not make it: move it, or name another folder';
 
-const HEADER = '# Wavetank replaces and deletes only the files that it has written here.';
+export const LIST_HEADER = '# Wavetank replaces and deletes only the files that it has written here.';
 const ENTRY = /^(wrote|deleted) (.+)$/gm;
 
 export type Change = 'wrote' | 'deleted';
@@ -35,7 +35,7 @@ export function addToFileList(folder: string, change: Change, names: readonly st
   const text = textOfList(folder);
   if (text === undefined) throw new StoreError(path, new Error(NOT_OURS));
   // A full disk may have cut the last line short.
-  const start = text.endsWith('\n') ? '' : `${text === '' ? HEADER : ''}\n`;
+  const start = text.endsWith('\n') ? '' : `${text === '' ? LIST_HEADER : ''}\n`;
   appendFileSync(path, start + names.map((name) => `${change} ${name}\n`).join(''));
 }
 
@@ -46,5 +46,5 @@ function textOfList(folder: string): string | undefined {
   if (stats === undefined) return '';
   const text = stats.isFile() ? ifPossible(() => readFileSync(path, 'utf8')) : undefined;
   // Another process may have created the file, and not yet written to it.
-  return text === '' || text?.trimStart().startsWith(HEADER) ? text : undefined;
+  return text === '' || text?.trimStart().startsWith(LIST_HEADER) ? text : undefined;
 }

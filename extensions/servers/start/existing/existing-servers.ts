@@ -184,7 +184,8 @@ export class ExistingServers implements Servers {
     removeOwn(folder);
     const looks = this.servers.map(async (server) => {
       const hasRestarted = await this.uptimes.get(server.name)?.hasRestartedAgain();
-      if (hasRestarted || (await this.hasClosedPort(server))) this.collector.addLateExit(server.name);
+      if (hasRestarted || (await this.hasClosedPort(server)))
+        this.collector.addLateExit(server.name);
     });
     await Promise.all(looks);
   }

@@ -48,7 +48,9 @@ let controllers: Controllers;
 beforeAll(async () => {
   [database, pd] = await Promise.all([startExistingMariaDb(), MockPd.start(), kubernetes.start()]);
   const pods = [
-    ...['plain', 'panic', 'stubborn', 'long', 'hang', 'late'].flatMap((cluster) => podsOf('v1', cluster)),
+    ...['plain', 'panic', 'stubborn', 'long', 'hang', 'late'].flatMap((cluster) =>
+      podsOf('v1', cluster),
+    ),
     ...['two', 'ready'].flatMap((cluster) => podsOf('v2', cluster)),
   ];
   const portOf = (_: string, port: number) => (port === PD_PORT ? pd.port : database.port);
