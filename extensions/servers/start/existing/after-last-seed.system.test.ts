@@ -78,7 +78,7 @@ test('a crash that is logged between two seeds counts once', async () => {
   writeFileSync(log, 'started\n');
   const crash = (): void => appendFileSync(log, 'panic: nil map\n');
   expect(await causesOf({ log: ['cat', log] }, '1..2', crash)).toEqual([
-    expect.stringContaining('nil map'),
+    expect.stringContaining('crashed; its log says: panic'),
     'valid',
   ]);
 }, 180_000);
