@@ -12,7 +12,8 @@ export const FILE_LIST = 'wavetank-files.txt';
 
 export const NOT_OURS = 'Wavetank did not make it: move it, or name another folder';
 
-export const LIST_HEADER = '# Wavetank replaces and deletes only the files that it has written here.';
+export const LIST_HEADER =
+  '# Wavetank replaces and deletes only the files that it has written here.';
 const ENTRY = /^(wrote|deleted) (.+)$/gm;
 
 export type Change = 'wrote' | 'deleted';
