@@ -1,5 +1,6 @@
 /** The assignments of a SET statement. */
-import { isSymbol, listAt, type Token } from './tokens.ts';
+import { firstWordOf } from './kind.ts';
+import { codeTokensOf, isSymbol, listAt, type Token } from './tokens.ts';
 
 export interface SetAssignment {
   /** `unknown`: it is not of the form `name = value`, as in SET NAMES. */
@@ -32,4 +33,13 @@ function assignmentOf(tokens: readonly Token[]): SetAssignment {
   const isGlobal = [prefix, keyword ?? prefix].some((one) => one !== 'session' && one !== 'local');
   const scope = isGlobal ? 'global' : isAssigned ? 'session' : 'unknown';
   return { scope, name, value, tokens };
+}
+
+/** The assignments of a statement; none unless it is a SET. */
+export function assignmentsIn(sql: string): SetAssignment[] {
+  return firstWordOf(sql) === 'set' ? assignmentsOf(codeTokensOf(sql)) : [];
+}
+
+export function setsVariable(sql: string, variable: string): boolean {
+  return assignmentsIn(sql).some(({ name }) => name === variable);
 }

@@ -1,6 +1,7 @@
 /** What a statement is, as far as its keywords tell. Most answers need only its first tokens. */
+import { Lexer } from './lexer.ts';
 import {
-  codeOf,
+  codeTokensOf,
   contentOf,
   depthsOf,
   hasKeywords,
@@ -73,13 +74,22 @@ export function headOf(sql: string, length = HEAD_TOKENS): Token[] {
   const tokens = tokensOf(sql, length);
   const isPlain = tokens.every(({ kind }) => kind !== 'hint') && !isSymbol(tokens[0], '(');
   if (isPlain) return tokens;
-  const code = codeOf(sql);
+  const code = codeTokensOf(sql);
   const first = code.findIndex((token) => !isSymbol(token, '('));
   return code.slice(first, first + length);
 }
 
+/** In lower case. Sessions ask this of every statement, so the usual case needs no token. */
+export function firstWordOf(sql: string): string {
+  const lexer = new Lexer(sql);
+  lexer.next();
+  return lexer.kind === 'word' ? lexer.lexeme.toLowerCase() : keywordAt(headOf(sql, 1), 0);
+}
+
 /** Whether a statement begins with one of these sequences of up to three keywords. */
 export function beginsWith(sql: string, ...sequences: readonly string[]): boolean {
+  const first = firstWordOf(sql);
+  if (!sequences.some((keywords) => keywords.startsWith(first))) return false;
   const head = headOf(sql, 3);
   return sequences.some((keywords) => hasKeywords(head, 0, keywords));
 }
@@ -89,10 +99,10 @@ export function beginsWith(sql: string, ...sequences: readonly string[]): boolea
  * WITH, BATCH and EXPLAIN ANALYZE, which only lead up to the statement that is executed.
  */
 export function verbOf(sql: string): string {
-  const first = keywordAt(headOf(sql, 1), 0);
+  const first = firstWordOf(sql);
   const isAnalyzed = EXPLAINS.includes(first) && keywordAt(headOf(sql, 2), 1) === 'analyze';
   if (first !== 'with' && first !== 'batch' && !isAnalyzed) return first;
-  const tokens = codeOf(sql);
+  const tokens = codeTokensOf(sql);
   const depths = depthsOf(tokens);
   const isVerb = (word: string): boolean => READS.includes(word) || WRITES.includes(word);
   const at = depths.findIndex((depth, i) => depth === 0 && isVerb(keywordAt(tokens, i)));
@@ -100,7 +110,7 @@ export function verbOf(sql: string): string {
 }
 
 export function kindOf(sql: string): StatementKind {
-  const first = keywordAt(headOf(sql, 1), 0);
+  const first = firstWordOf(sql);
   if (WRITES.includes(first)) return 'write';
   if (first === 'select') return 'read';
   if (WRITES.includes(verbOf(sql))) return 'write';
@@ -118,7 +128,7 @@ export function isOnRows(sql: string): boolean {
 
 /** Whether a statement only inserts the rows that it lists. */
 export function isPlainInsert(sql: string): boolean {
-  return beginsWith(sql, 'insert', 'replace') && !mentions(codeOf(sql), 'select', 'table');
+  return beginsWith(sql, 'insert', 'replace') && !mentions(codeTokensOf(sql), 'select', 'table');
 }
 
 /** The index of the word, such as TABLE, that says what is created, altered, dropped or renamed. */

@@ -7,7 +7,7 @@ import { preparedIn } from './kind.ts';
 import { plainSql } from './statements.ts';
 import { columnsOf, definitionOf, namesOf, tablesOf } from './tables.ts';
 import {
-  codeOf,
+  codeTokensOf,
   contentOf,
   functionAt,
   isName,
@@ -86,13 +86,13 @@ export class SecretMasks {
    */
   trace(sql: string, hasSecret: boolean): void {
     if (!sql.includes('@')) return;
-    const tokens = codeOf(sql);
+    const tokens = codeTokensOf(sql);
     const secret = hasSecret ? tokens : this.secretTokens(tokens);
     for (const name of namesOf(secret)) if (/^@[^@]/.test(name)) this.variables.add(name);
   }
 
   mask(sql: string): string {
-    const tokens = codeOf(sql);
+    const tokens = codeTokensOf(sql);
     this.learnColumns(tokens);
     const prepared = preparedIn(tokens);
     if (prepared !== undefined) {

@@ -1,8 +1,8 @@
 /** Splits a file into statements, as the `mysql` client does. */
-import { assignmentsOf } from './assignments.ts';
-import { beginsWith, kindOf } from './kind.ts';
+import { assignmentsIn } from './assignments.ts';
+import { kindOf } from './kind.ts';
 import { Lexer, lineFeedsIn } from './lexer.ts';
-import { codeOf, keywordAt } from './tokens.ts';
+import { keywordAt } from './tokens.ts';
 
 export interface Statement {
   /**
@@ -39,6 +39,11 @@ export function statementsOf(text: string): Statement[] {
     if (statement.sql !== '') statements.push(statement);
   }
   return statements;
+}
+
+/** The statements of a text that a client sends at once. */
+export function sentStatementsOf(text: string): string[] {
+  return text.includes(';') ? statementsOf(text).map(({ sql }) => sql) : [text];
 }
 
 /** The argument of a line with the command DELIMITER. */
@@ -125,8 +130,7 @@ export class StatementReader {
 
   /** The server never gets NO_BACKSLASH_ESCAPES, because `plainSql` escapes the backslashes. */
   private followMode(sql: string): string {
-    if (!beginsWith(sql, 'set')) return sql;
-    const mode = assignmentsOf(codeOf(sql)).findLast(
+    const mode = assignmentsIn(sql).findLast(
       ({ name, scope }) => name === 'sql_mode' && scope === 'session',
     );
     if (mode === undefined) return sql;

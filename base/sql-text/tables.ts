@@ -1,7 +1,7 @@
 /** The tables that a statement names. All functions take its tokens without hints. */
 import { objectAt } from './kind.ts';
 import {
-  codeOf,
+  codeTokensOf,
   contentOf,
   functionAt,
   hasKeywords,
@@ -65,7 +65,7 @@ export function definitionOf(tokens: readonly Token[]): Definition | undefined {
 
 /** The table that a CREATE TABLE creates. */
 export function createdTable(sql: string): string | undefined {
-  const { verb, object, names = [] } = definitionOf(codeOf(sql)) ?? {};
+  const { verb, object, names = [] } = definitionOf(codeTokensOf(sql)) ?? {};
   return verb === 'create' && object === 'table' ? names[0] : undefined;
 }
 

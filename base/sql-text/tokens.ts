@@ -1,5 +1,5 @@
 /** The tokens of a text: what remains of it without whitespace and plain comments. */
-import { type LexemeKind, Lexer } from './lexer.ts';
+import { type LexemeKind, Lexer, replaceLexemes } from './lexer.ts';
 
 export interface Token {
   /** A `literal` is a string in single quotes, or a number. */
@@ -47,8 +47,15 @@ export function tokensOf(text: string, limit = Number.POSITIVE_INFINITY): Token[
 }
 
 /** Without the hints, which may stand between any two tokens and hide a sequence of keywords. */
-export function codeOf(text: string): Token[] {
+export function codeTokensOf(text: string): Token[] {
   return withoutHints(tokensOf(text));
+}
+
+/** The text in upper case, with a space for each string, quoted name and comment. */
+export function keywordsOf(text: string): string {
+  return replaceLexemes(text, (lexeme, kind) =>
+    kind === 'word' || kind === 'symbol' || kind === 'space' ? lexeme.toUpperCase() : ' ',
+  );
 }
 
 /** Adds the lexer's present lexeme, unless that is whitespace or a plain comment. */

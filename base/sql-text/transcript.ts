@@ -85,8 +85,8 @@ function withPlainSeparators(text: string): string {
 function insideFences(lines: readonly string[], ignored: RemovedLines): string[] {
   if (!lines.some((line) => FENCE.test(line))) return [...lines];
   const position = new Position();
-  const start = lines.find((line) => line.trim() !== '') ?? '';
-  const isSql = STARTS_WITH_COMMENT.test(start) || kindOf(start) !== 'other';
+  const text = lines.join('\n');
+  const isSql = STARTS_WITH_COMMENT.test(text) || kindOf(text) !== 'other';
   const first = lines.findIndex((line) => {
     if (FENCE.test(line) && !(isSql && position.isQuoted)) return true;
     position.advance(line);

@@ -1,3 +1,4 @@
+import { beginsWith, kindOf } from '../../base/sql-text/kind.ts';
 import { hasResult } from '../../checker/contract/execution.ts';
 import type { QuotaSource, SecondEvent } from '../../checker/contract/scenario.ts';
 import { takesHint } from '../../checker/contract/scenario-sql.ts';
@@ -109,7 +110,7 @@ export class PressureSteps {
     const pressure = { ...given, quotaBytes: Math.max(least, given.quotaBytes) };
     const sources = this.sources.filter((source) => this.canSet(source, pressure));
     // A later write would see the rows of an earlier one.
-    const isRepeatable = /^(?:SELECT|WITH)/.test(scenario.sql) && given.event !== 'server limit';
+    const isRepeatable = kindOf(scenario.sql) === 'read' && given.event !== 'server limit';
     return {
       ...pressure,
       ...(sources.length > 0 && choices.oneIn(5) && { quotaSource: choices.pick(sources) }),
@@ -128,7 +129,7 @@ export class PressureSteps {
     // Not every form of INSERT can have a binding, and the planner of point gets looks for none.
     if (source === 'binding') {
       const isBound =
-        !/^(?:INSERT|REPLACE)/.test(sql) && !this.reference.plan.includes('Point_Get');
+        !beginsWith(sql, 'insert', 'replace') && !this.reference.plan.includes('Point_Get');
       return protocol === undefined && isBound;
     }
     return quotaBytes > LEAST_COARSE_BYTES;

@@ -185,7 +185,8 @@ export class ErrorCauses {
   /** The simulation reports every failure, also one that a declaration or an oracle judges. */
   private isAboutStatement({ sql, error }: FailedRequest, kind: ErrorKind): boolean {
     if (!this.knowsCauses || (kind === 'alarm' && !sql.startsWith('ADMIN CHECK'))) return false;
-    return !/^(?:COMMIT|BEGIN|ROLLBACK|)$/i.test(sql) || DEFERRED_CHECKS.includes(codeOf(error));
+    const isControl = ['commit', 'begin', 'rollback', ''].includes(sql.toLowerCase());
+    return !isControl || DEFERRED_CHECKS.includes(codeOf(error));
   }
 
   /**

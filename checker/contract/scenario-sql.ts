@@ -1,4 +1,6 @@
 /** The SQL that a scenario stands for. Executions and bug reports both take it from here. */
+import { headOf } from '../../base/sql-text/kind.ts';
+import { depthsOf, keywordAt, tokensOf } from '../../base/sql-text/tokens.ts';
 import type { ContractFinding } from './finding.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -75,28 +77,29 @@ export function quotaSteps(scenario: Limited): QuotaSteps {
   }
 }
 
-const HINT_LEXEME = /'[^']*'|[()]|\b(?:SELECT|INSERT|UPDATE|DELETE)\b(\s*\/\*\+)?/gi;
+const HINTED = ['select', 'insert', 'update', 'delete'];
 
 /**
  * TiDB takes a hint for the whole statement only from its outermost query block, and only from the
  * first comment there. REPLACE takes it from its SELECT.
  */
 function withHint(sql: string, hint: string): string {
-  let depth = 0;
-  for (const { 0: lexeme, 1: comment, index } of sql.matchAll(HINT_LEXEME)) {
-    if (lexeme === '(') depth++;
-    else if (lexeme === ')') depth--;
-    else if (depth === 0 && !lexeme.startsWith("'")) {
-      const end = index + lexeme.length;
-      return sql.slice(0, end) + (comment ? ` ${hint}` : ` /*+ ${hint} */`) + sql.slice(end);
-    }
-  }
-  throw new RangeError(`this statement takes no hint: ${sql}`);
+  const tokens = tokensOf(sql);
+  const at = depthsOf(tokens).findIndex(
+    (depth, i) => depth === 0 && HINTED.includes(keywordAt(tokens, i)),
+  );
+  const [verb, next] = [tokens[at], tokens[at + 1]];
+  if (verb === undefined) throw new RangeError(`this statement takes no hint: ${sql}`);
+  const hasHint = next?.kind === 'hint';
+  const end = hasHint ? next.start + '/*+'.length : verb.end;
+  return sql.slice(0, end) + (hasHint ? ` ${hint}` : ` /*+ ${hint} */`) + sql.slice(end);
 }
 
 /** Whether a statement has a place for a hint that sets its quota. */
 export function takesHint(sql: string): boolean {
-  return /^(?:SELECT|WITH|INSERT|UPDATE|DELETE|REPLACE INTO \w+ SELECT)\b/i.test(sql);
+  const [first] = tokensOf(sql, 1);
+  if (first?.text === 'replace') return keywordAt(headOf(sql, 4), 3) === 'select';
+  return ['with', ...HINTED].includes(first?.text ?? '');
 }
 
 /** A comment, so that the statement stays valid as text, and for EXPLAIN. */

@@ -1,4 +1,5 @@
 import { counted } from '../../base/counted.ts';
+import { kindOf } from '../../base/sql-text/kind.ts';
 import { ContractChecker, notExamined, type Sources } from '../contract/contract-checker.ts';
 import { CoverageMatrix, type MatrixCell } from '../contract/coverage-matrix.ts';
 import { type ExecutionRecord, hasDegraded } from '../contract/execution.ts';
@@ -87,8 +88,10 @@ function explainsError({ kind }: ContractViolation): boolean {
   return kind !== 'leak' && kind !== 'excess memory' && kind !== 'wrong result';
 }
 
+/** A small write may take all its memory after its last look at the quota, and so proves nothing. */
 function isUnaffected(record: ExecutionRecord): boolean {
   const { ending, enforcement, quotaBytes, memoryBytes = 0, needBytes = 0 } = record;
   const isLimited = enforcement === 'cancels' && quotaBytes > 0;
-  return isLimited && ending === 'completed' && Math.max(memoryBytes, needBytes) >= 2 * quotaBytes;
+  const isFarBeyond = Math.max(memoryBytes, needBytes) >= 2 * quotaBytes;
+  return isLimited && ending === 'completed' && isFarBeyond && kindOf(record.sql) !== 'write';
 }

@@ -1,6 +1,10 @@
 /** Compares a response with those that its statement has declared. */
+
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
+import { assignmentsIn } from '../../base/sql-text/assignments.ts';
+import { beginsWith } from '../../base/sql-text/kind.ts';
+import { codeTokensOf, mentions } from '../../base/sql-text/tokens.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { codeOf, unwrapped } from '../errors/errors.ts';
 import { type ErrorKind, NEED_DECLARATION } from './error-kinds.ts';
@@ -9,7 +13,6 @@ import type { PossibleResponses, PossibleRows, ReturnedRow } from './record.ts';
 export const ONE_ROW: PossibleRows = { least: 1, most: 1 };
 
 const NONE_AFFECTED: readonly number[] = [0];
-const TAKES_NO_LOCK = /^\s*(?:BEGIN|ROLLBACK|SAVEPOINT|SET(?!.*global)|SELECT(?!.*FOR UPDATE))/is;
 const QUOTED_CHARACTERS = 160;
 
 export interface Deviation {
@@ -109,8 +112,7 @@ export function deviationOfError(
   if (kind === 'lock conflict' && server.isTidb) {
     if (possible.holdsItsLocks)
       return { ...failed, expected: 'no conflict, because the same write had just succeeded' };
-    if (TAKES_NO_LOCK.test(sql))
-      return { ...failed, expected: 'no conflict, because it takes no lock' };
+    if (takesNoLock(sql)) return { ...failed, expected: 'no conflict, because it takes no lock' };
   }
   if (possible.mayBeRefused || (kind === 'missing table' && server.mayLag)) return undefined;
   const isUnknown = kind === 'unfamiliar' && server.hasOnlyKnownErrors;
@@ -122,4 +124,10 @@ export function deviationOfError(
     expected: possible.failsWith ? `error ${possible.failsWith}` : 'a result',
     ...(isOfIndex && { unless: 'lock was lost' }),
   };
+}
+
+function takesNoLock(sql: string): boolean {
+  if (beginsWith(sql, 'set')) return assignmentsIn(sql).every(({ scope }) => scope !== 'global');
+  if (beginsWith(sql, 'select')) return !mentions(codeTokensOf(sql), 'for update');
+  return beginsWith(sql, 'begin', 'rollback', 'savepoint');
 }

@@ -1,4 +1,5 @@
 /** Tells apart the defects that violate one rule of `history.timestamps`. */
+import { beginsWith, headOf } from '../../base/sql-text/kind.ts';
 import { NOT_READ_AGAIN } from '../../rules/catalogue/timestamps.ts';
 import type { ServerEvidence, ServerStatement } from '../../rules/server-evidence.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
@@ -39,7 +40,8 @@ export function suspectQueries(
   statements: readonly ServerStatement[],
 ): ServerStatement[] {
   const queries = statements.filter(
-    ({ sql, outcome }) => outcome === 'ok' && /^\s*SELECT\s(?!@@)/i.test(sql),
+    ({ sql, outcome }) =>
+      outcome === 'ok' && beginsWith(sql, 'select') && headOf(sql, 2)[1]?.kind !== 'variable',
   );
   const statementOf = ({ sentAtUs }: FurtherRead): ServerStatement[] =>
     queries.filter(({ fromUs }) => fromUs >= sentAtUs).slice(0, 1);

@@ -1,3 +1,6 @@
+import { assignmentsIn, setsVariable } from '../../base/sql-text/assignments.ts';
+import { beginsWith, kindOf } from '../../base/sql-text/kind.ts';
+import { sentStatementsOf } from '../../base/sql-text/statements.ts';
 import type { Disruption } from '../sim/index.ts';
 
 export type { Disruption };
@@ -36,13 +39,26 @@ export interface FailedRequest extends ErrorOrigin {
   readonly exposedSinceUs: number;
 }
 
-const NEVER_COMMITS = /^\W*(?:$|SHOW|EXPLAIN(?! ANALYZE)|SET tidb_|ROLLBACK)/i;
-const READS = /^\W*(?:SELECT|WITH)\b/i;
-const WRITES = /\b(?:INSERT|REPLACE|UPDATE|DELETE)\b/i;
-const ENDS_TRANSACTION = /\b(?:COMMIT|BEGIN|START|CREATE|ALTER|DROP|TRUNCATE|RENAME|autocommit)\b/i;
+const ENDS_TRANSACTION = [
+  'commit',
+  'begin',
+  'start',
+  'create',
+  'alter',
+  'drop',
+  'truncate',
+  'rename',
+];
 
-export function mayCommit(sql: string, isInTransaction: boolean): boolean {
-  if (ENDS_TRANSACTION.test(sql)) return true;
-  if (isInTransaction || NEVER_COMMITS.test(sql)) return false;
-  return !READS.test(sql) || WRITES.test(sql);
+export function mayCommit(text: string, isInTransaction: boolean): boolean {
+  return sentStatementsOf(text).some((sql) => {
+    if (beginsWith(sql, ...ENDS_TRANSACTION) || setsVariable(sql, 'autocommit')) return true;
+    if (isInTransaction || sql.trim() === '') return false;
+    const assignments = assignmentsIn(sql);
+    if (assignments.length > 0)
+      return !assignments.every(
+        ({ scope, name }) => scope === 'session' && name.startsWith('tidb_'),
+      );
+    return !['read', 'description'].includes(kindOf(sql)) && !beginsWith(sql, 'rollback');
+  });
 }

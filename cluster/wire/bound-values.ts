@@ -1,15 +1,15 @@
+import { replaceLexemes } from '../../base/sql-text/lexer.ts';
 import type { Parameter } from '../shared/datum.ts';
 import { datumText } from './rows.ts';
-
-/** A question mark in a string, a quoted name or a comment is no placeholder. */
-const TOKEN = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*.*?\*\/|(?:--\s|#)[^\n]*|\?|\s+/gs;
 
 /** A statement for a reader: on one line, without line comments, and with its bound values. */
 export function withValues(sql: string, params: readonly Parameter[]): string {
   const values = params.map(parameterText);
-  const bare = sql.replace(TOKEN, (token) => (/^[-#]/.test(token) ? '' : token));
-  const filled = bare.replace(TOKEN, (token) =>
-    token === '?' ? (values.shift() ?? token) : token.replace(/\s+/g, ' '),
+  const bare = replaceLexemes(sql, (lexeme, kind) =>
+    kind === 'comment' && !lexeme.startsWith('/*') ? '' : lexeme,
+  );
+  const filled = replaceLexemes(bare, (lexeme) =>
+    lexeme === '?' ? (values.shift() ?? lexeme) : lexeme.replace(/\s+/g, ' '),
   );
   return filled.trim();
 }

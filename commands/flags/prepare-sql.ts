@@ -1,6 +1,10 @@
 /** tipocket's `-prepare-sql`: the statements that it sends to a new cluster, as settings. */
 
 import { formatFlags } from '../../base/format-command.ts';
+import { assignmentsOf } from '../../base/sql-text/assignments.ts';
+import { beginsWith } from '../../base/sql-text/kind.ts';
+import { statementsOf } from '../../base/sql-text/statements.ts';
+import { codeTokensOf, contentOf } from '../../base/sql-text/tokens.ts';
 import { TIDB_SWITCHES } from '../../runner/settings/dimensions.ts';
 import { VARIABLES } from '../../runner/settings/options.ts';
 import { readScalar, type Scalar, SWITCH } from '../../runner/settings/scalar.ts';
@@ -16,11 +20,6 @@ export interface VariableAssignment {
   readonly isGlobal: boolean;
 }
 
-const ASSIGNMENT =
-  /^(?:(global|session)\s+|@@(?:(global|session)\.)?)?(\w+)\s*:?=\s*(['"]?)(.*)\4$/is;
-/** A comma between two assignments, and not one inside a value. */
-const NEXT_ASSIGNMENT = /,(?=\s*(?:(?:global|session)\s+|@@)?[\w.]+\s*:?=)/i;
-
 const SETTING_OF: ReadonlyMap<string, SettingName> = new Map([
   ...Object.entries(VARIABLES).map(([name, variable]) => [variable, name as SettingName] as const),
   ['tidb_gc_life_time', 'gcLifeTimeUs'],
@@ -31,14 +30,13 @@ const SETTING_OF: ReadonlyMap<string, SettingName> = new Map([
 
 /** Leaves out the assignment of a session variable whose global one is assigned too. */
 export function assignmentsIn(sql: string): VariableAssignment[] {
-  const statements = sql.split(';').filter((statement) => statement.trim() !== '');
-  const all = statements.flatMap((statement) => {
-    const list = /^\s*set\s+(.*)$/is.exec(statement)?.[1] ?? '';
-    return list.split(NEXT_ASSIGNMENT).map((text): VariableAssignment => {
-      const [, word, prefix, variable = '', , value = ''] = ASSIGNMENT.exec(text.trim()) ?? [];
-      const isGlobal = (word ?? prefix)?.toLowerCase() === 'global';
-      return { variable: variable.toLowerCase(), value, isGlobal };
-    });
+  const all = statementsOf(sql).flatMap((statement): VariableAssignment[] => {
+    if (!beginsWith(statement.sql, 'set')) return [{ variable: '', value: '', isGlobal: false }];
+    return assignmentsOf(codeTokensOf(statement.sql)).map(({ scope, name, value }) => ({
+      variable: scope === 'global' || scope === 'session' ? name : '',
+      value: value.map(contentOf).join(''),
+      isGlobal: scope === 'global',
+    }));
   });
   const globals = new Set(all.filter(({ isGlobal }) => isGlobal).map(({ variable }) => variable));
   return all.filter(({ isGlobal, variable }) => isGlobal || !globals.has(variable));

@@ -1,5 +1,6 @@
 import { ER } from '../../base/error-codes.ts';
 import { isOrdered } from '../../base/sql-text/nondeterminism.ts';
+import { hasKeywords, isSymbol } from '../../base/sql-text/tokens.ts';
 import { span } from '../../base/virtual-time.ts';
 import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
 import { executeUnderPressure } from '../../cases/shared/pressure/executor.ts';
@@ -84,8 +85,11 @@ export class QueryRunner {
     const { session } = connection;
     // EXPLAIN would otherwise run a subquery without a time limit, and print its value.
     const variable = 'tidb_opt_enable_non_eval_scalar_subquery';
-    const isSafe =
-      (await variableOf(session, variable)) !== '' || !/\(\s*SELECT/i.test(file.query.sql);
+    const { tokens } = file.query;
+    const hasSubquery = tokens.some(
+      (token, at) => isSymbol(token, '(') && hasKeywords(tokens, at + 1, 'select'),
+    );
+    const isSafe = (await variableOf(session, variable)) !== '' || !hasSubquery;
     await rowsOrNone(session, `SET SESSION ${variable} = ON`);
     const plan = isSafe ? await planOf(session, file.query.sql).catch(ignoreFailure) : '';
     return { plan: plan ?? '', definitions: await definitionsFor(session, file) };

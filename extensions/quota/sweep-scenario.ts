@@ -1,3 +1,4 @@
+import { beginsWith } from '../../base/sql-text/kind.ts';
 import { AMPLE_QUOTA_BYTES } from '../../cases/memory/execute/ample-quota.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
@@ -18,7 +19,7 @@ export function scenarioOf(
 ): Scenario {
   const statements = file.setup.map(({ sql }) => sql);
   const setup = file.isDump
-    ? statements.filter((sql) => /^(?:CREATE|ALTER)\b/i.test(sql))
+    ? statements.filter((sql) => beginsWith(sql, 'create', 'alter'))
     : statements;
   return {
     setup: [...definitions, ...setup],

@@ -3,6 +3,7 @@
  * `extensions/servers/findings/script-runner.ts` executes them to measure the rate. A step that is
  * added here is therefore in all three.
  */
+import { beginsWith, kindOf } from '../../base/sql-text/kind.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { asReference, isAnalyze, quotaSteps } from '../../checker/contract/scenario-sql.ts';
@@ -106,8 +107,9 @@ function rowCountSteps({ kind, scenario, output }: Repro, name: string): ReproSt
   return inSession(output === undefined ? [`SELECT FOUND_ROWS() AS ${name}`] : []);
 }
 
+/** Whether the statement responds with a count of affected rows. */
 export function isWrite({ sql }: Scenario): boolean {
-  return /^\W*(?:INSERT|REPLACE|UPDATE|DELETE)\b/i.test(sql);
+  return kindOf(sql) === 'write' && !beginsWith(sql, 'explain', 'desc');
 }
 
 function inSession(statements: readonly string[]): ReproStep[] {

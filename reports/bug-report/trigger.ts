@@ -1,6 +1,8 @@
 /** What a finding needs, read from its steps. The fewer these are, the more exact it is. */
 
 import { formatSize } from '../../base/size.ts';
+import { beginsWith, firstWordOf, verbOf } from '../../base/sql-text/kind.ts';
+import { keywordsOf } from '../../base/sql-text/tokens.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type {
   Protocol,
@@ -10,11 +12,6 @@ import type {
 } from '../../checker/contract/scenario.ts';
 import { signatureOfScript } from '../../checker/contract/triggers.ts';
 import { DEFAULT_QUOTA_BYTES } from './repro-steps.ts';
-
-const STRING_OR_COMMENT =
-  /'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`[^`]*`|\/\*.*?\*\/|(?:-- |#).*?$/gms;
-
-const VERB = /^\W*(?!WITH\b)([A-Z]+)/;
 
 /** The aggregate functions that keep more than one value. */
 const FUNCTIONS = /\b(?:STD\w*|VAR_\w+|VARIANCE|APPROX_\w+|GROUP_CONCAT|JSON_\w+AGG)(?=\()/g;
@@ -96,8 +93,8 @@ export function triggerOf({ sql, quotaBytes, scenario }: ContractFinding): strin
 }
 
 function describeStatement(sql: string): string {
-  const code = sql.replaceAll(STRING_OR_COMMENT, ' ').toUpperCase();
-  const verb = VERB.exec(code)?.[1] ?? 'SELECT';
+  const code = keywordsOf(sql);
+  const verb = (beginsWith(sql, 'with') ? verbOf(sql) : firstWordOf(sql)).toUpperCase() || 'SELECT';
   const clauses = CLAUSES.filter(([, pattern]) => pattern.test(code)).map(([name]) => name);
   const features = [...new Set(code.match(FUNCTIONS)), ...clauses].slice(0, MAX_FEATURES);
   const last = features.pop();

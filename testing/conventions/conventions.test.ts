@@ -9,6 +9,7 @@ import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles } from './repository.ts';
 import { type Convention, readSource } from './rule.ts';
 import { fileSize, functionSize } from './size.ts';
+import { oneSqlReader } from './sql-patterns.ts';
 
 /** The lines of `text` that break the rule. */
 function lines(rule: Convention, text: string, path = 'cluster/tikv/planted.ts'): number[] {
@@ -185,4 +186,17 @@ test('a function that changes an existing file is found, unless the file must be
   ];
   expect(lines(onlyOwnFilesChange, planted.join('\n'), 'commands/a.ts')).toEqual([1, 2, 3, 4, 5]);
   expect(onlyOwnFilesChange.applies('runner/store/claim/own-files.ts')).toBe(false);
+});
+
+test('a pattern that classifies or lexes SQL is found, and a similar one for other text is not', () => {
+  const planted = [
+    String.raw`const a = /^\s*select\b/i;`,
+    String.raw`const b = /\b(?:INSERT|UPDATE)\b/;`,
+    String.raw`const c = /'(?:[^'\\]|\\.)*'/;`,
+    "const d = new RegExp('^(?:begin)');",
+    'const e = /^settings|^user-/;',
+    "const f = /'[^']*'/;",
+  ];
+  expect(lines(oneSqlReader, planted.join('\n'), 'checker/planted.ts')).toEqual([1, 2, 3, 4]);
+  expect(oneSqlReader.applies('base/sql-text/lexer.ts')).toBe(false);
 });

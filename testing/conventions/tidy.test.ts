@@ -8,6 +8,7 @@ import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles, repositoryText } from './repository.ts';
 import { readSource } from './rule.ts';
 import { fileSize, functionSize } from './size.ts';
+import { oneSqlReader } from './sql-patterns.ts';
 
 const RULES = [
   functionSize,
@@ -20,6 +21,7 @@ const RULES = [
   everyTestRuns,
   noNestedGenerator,
   onlyOwnFilesChange,
+  oneSqlReader,
 ];
 
 const files = repositoryFiles();

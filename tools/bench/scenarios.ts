@@ -25,6 +25,7 @@ import { comparisonPower } from './comparison-power.ts';
 import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
 import { fittedRun } from './fitted-run.ts';
+import { largeDump } from './large-dump.ts';
 import { largeSoak } from './large-soak.ts';
 import { tryLaws } from './laws/index.ts';
 import { localRun } from './local-run.ts';
@@ -78,6 +79,7 @@ export const SCENARIOS = {
   'long-30h-tipocket': () => longRun(30, TIPOCKET_ONLY),
   'long-100h': () => longRun(100),
   'long-scenarios': () => manyScenarios(builtFile('cli.js')),
+  'script-dump': () => largeDump(builtFile('cli.js')),
   'long-start': () => startCost(builtFile('cli.js')),
   'long-start-seeds': startSeeds,
   'long-start-sizes': () => startSizes(builtFile('cli.js')),

@@ -3,6 +3,7 @@
  * into a record for the checker. After a wrong result, `attributor.ts` runs experiments to find the
  * operator that has caused it.
  */
+import { beginsWith, isOnRows, verbOf } from '../../../base/sql-text/kind.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import {
   type Accounting,
@@ -32,10 +33,6 @@ const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 
 /** The operators of the statements that EXPLAIN does not take. */
 const UNPLANNED = ['Show', 'Analyze'];
-
-const READS = /^(?:EXPLAIN ANALYZE )?\W*(?:SELECT|SHOW)\b/i;
-const STAYS_IN_TRANSACTION =
-  /^(?:EXPLAIN ANALYZE )?\W*(?:SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE)\b/i;
 
 export interface RunnerContext extends Pick<CaseContext, 'nowUs' | 'excuseFor'> {
   readonly server: ServerAccess;
@@ -86,7 +83,7 @@ export class ScenarioRunner {
     const plan = await tables.withSession(async (session) => {
       // Earlier writes add a UnionScan, and only a transaction locks.
       const writes = scenario.past
-        .filter((sql) => /^(?:BEGIN|INSERT|UPDATE)/.test(sql))
+        .filter((sql) => beginsWith(sql, 'begin', 'insert', 'update'))
         .slice(0, 2);
       for (const sql of [...scenario.settings, ...writes]) await session.execute(tables.named(sql));
       const text = await planOf(session, tables.named(scenario.sql), (cell) =>
@@ -208,7 +205,10 @@ export class ScenarioRunner {
   /** Decides how an execution ended, and keeps what it has left from counting against the next. */
   conclude({ past, isScript, sql }: Scenario, record: ExecutionRecord): ExecutionRecord {
     // The write of a script may commit, and its hang would keep its database from being dropped.
-    const isUndone = (past.length > 0 ? STAYS_IN_TRANSACTION : READS).test(sql);
+    const isUndone =
+      past.length > 0
+        ? isOnRows(sql) && !beginsWith(sql, 'batch')
+        : ['select', 'show'].includes(verbOf(sql));
     if (isScript && !isUndone) this.tables.forget();
     if (isScript && record.ending === 'hung') this.tables.reset();
     if (record.crash !== undefined) this.tables.reset();

@@ -1,4 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
+import { beginsWith } from '../../../base/sql-text/kind.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { isAnalyze, quotaSteps } from '../../../checker/contract/scenario-sql.ts';
@@ -139,5 +140,5 @@ export function mayBeCancelled(sql: string, { past }: Scenario): boolean {
     past.findIndex((each) => each.startsWith('SAVEPOINT')),
     undoneAt,
   );
-  return /^SELECT/i.test(sql) || (undoneAt > 0 && undone.includes(sql));
+  return beginsWith(sql, 'select') || (undoneAt > 0 && undone.includes(sql));
 }

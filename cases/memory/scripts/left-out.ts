@@ -4,7 +4,7 @@ import { beginsWith, headOf, kindOf, preparedIn, verbOf } from '../../../base/sq
 import { hasCredentials } from '../../../base/sql-text/secrets.ts';
 import { definitionOf } from '../../../base/sql-text/tables.ts';
 import {
-  codeOf,
+  codeTokensOf,
   functionAt,
   hasKeywords,
   isName,
@@ -106,7 +106,7 @@ function whyNotSet(tokens: readonly Token[]): string | undefined {
 export function fillsTables(sql: string): boolean {
   const kind = kindOf(sql);
   if (kind === 'account' || kind === 'program') return false;
-  const tokens = codeOf(sql);
+  const tokens = codeTokensOf(sql);
   if (tokens.some(({ text }, at) => text === 'mysql' && isSymbol(tokens[at + 1], '.')))
     return false;
   if (['insert', 'replace', 'import', 'call', 'source', 'restore'].includes(verbOf(sql)))

@@ -5,7 +5,7 @@
 import { groupBy } from '../../../base/group-by.ts';
 import { isPlainInsert, kindOf } from '../../../base/sql-text/kind.ts';
 import { definitionOf, renamedTables, tablesOf } from '../../../base/sql-text/tables.ts';
-import { codeOf, keywordAt, quotedName } from '../../../base/sql-text/tokens.ts';
+import { codeTokensOf, keywordAt, quotedName } from '../../../base/sql-text/tokens.ts';
 import type { ScriptPiece, SourceFile } from './source-file.ts';
 
 interface SplitFile extends SourceFile {
@@ -71,7 +71,7 @@ function memberOf(file: SplitFile): Member {
   const needs = new Set<string>();
   let createsTable = false;
   for (const { sql, reason } of file.pieces) {
-    const tokens = reason === undefined ? codeOf(sql) : [];
+    const tokens = reason === undefined ? codeTokensOf(sql) : [];
     const { verb, object, names = [], isConditional } = definitionOf(tokens) ?? {};
     createsTable ||= verb === 'create' && object === 'table';
     const own = verb === 'create' && object !== 'index' ? names : renamedTables(tokens);

@@ -2,7 +2,7 @@
  * What a script has done so far. From that, a finding gets only the statements that have touched
  * its tables, directly or through other tables.
  */
-import { assignmentsOf } from '../../../base/sql-text/assignments.ts';
+import { assignmentsIn, assignmentsOf } from '../../../base/sql-text/assignments.ts';
 import { beginsWith, headOf, kindOf, preparedIn } from '../../../base/sql-text/kind.ts';
 import {
   type Definition,
@@ -11,7 +11,7 @@ import {
   renamedTables,
 } from '../../../base/sql-text/tables.ts';
 import {
-  codeOf,
+  codeTokensOf,
   contentOf,
   isSymbol,
   keywordAt,
@@ -81,7 +81,7 @@ export class ScriptHistory {
     if (isInTransaction && !this.isInTransaction) this.open.push(begins ? sql : 'BEGIN');
     const isRead = kind === 'read' || kind === 'description';
     if (begins || (isRead && !sql.includes('@'))) return;
-    const tokens = codeOf(sql);
+    const tokens = codeTokensOf(sql);
     if (isRead && assignedVariables(tokens).length === 0) return;
     if (isInTransaction && kind !== 'session') {
       this.open.push(sql);
@@ -107,19 +107,19 @@ export class ScriptHistory {
 
   /** The tables that a statement names, also through views and prepared statements. */
   tablesOf(sql: string): string[] {
-    const objects = withSources(this.objectsIn(codeOf(sql)), ({ isTable }) => !isTable);
+    const objects = withSources(this.objectsIn(codeTokensOf(sql)), ({ isTable }) => !isTable);
     return objects.filter(({ isTable }) => isTable).map(({ name }) => name);
   }
 
   /** The settings, and the definitions of the objects that a statement names. */
   definitionsOf(sql: string): (readonly Token[])[] {
-    const objects = withSources(this.objectsIn(codeOf(sql)), () => true);
+    const objects = withSources(this.objectsIn(codeTokensOf(sql)), () => true);
     return [...this.settings.values(), ...objects.flatMap(({ definitions }) => definitions)];
   }
 
   /** The steps that bring an empty server to the state that a statement depends on. */
   stepsBefore(sql: string): Pick<Scenario, 'setup' | 'settings' | 'past'> {
-    const objects = new Set([...this.objectsIn(codeOf(sql)), ...this.openObjects]);
+    const objects = new Set([...this.objectsIn(codeTokensOf(sql)), ...this.openObjects]);
     const steps = new Set(this.common);
     for (const object of objects) {
       for (const step of object.steps) {
@@ -139,7 +139,7 @@ export class ScriptHistory {
   private addStep(sql: string, tokens: readonly Token[], isOfSession: boolean): void {
     const prepared = preparedIn(tokens);
     const executed = this.executedBy(sql);
-    const inner = codeOf(prepared ?? executed ?? '');
+    const inner = codeTokensOf(prepared ?? executed ?? '');
     const defining = executed === undefined ? tokens : inner;
     const definition = definitionOf(defining);
     if (definition?.verb === 'drop' && DEFINED_OBJECTS.includes(definition.object)) {
@@ -261,7 +261,7 @@ function latestOf(steps: readonly Step[]): string[] {
 /** The one setting that a statement gives a value which depends on no variable. */
 function settingOf(sql: string): string | undefined {
   if (beginsWith(sql, 'use')) return 'use';
-  const [only, other] = beginsWith(sql, 'set') ? assignmentsOf(codeOf(sql)) : [];
+  const [only, other] = assignmentsIn(sql);
   if (only?.scope !== 'session' || other !== undefined) return undefined;
   return only.value.some(({ kind }) => kind === 'variable') ? undefined : only.name;
 }

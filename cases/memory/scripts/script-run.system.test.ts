@@ -131,6 +131,10 @@ test.each<[string, string | Record<string, string>]>([
     `USE shop; CREATE TABLE t (a INT); SET @text = CONCAT('INSERT INTO t VALUES (', 1, ')');
      PREPARE s FROM @text; EXECUTE s; ${expectRows('SELECT a FROM t', 1)}`,
   ],
+  [
+    'a dump with one INSERT for each of 600 rows',
+    `CREATE TABLE t (id INT PRIMARY KEY);${Array.from({ length: 600 }, (_, id) => `INSERT INTO t VALUES (${id});`).join('\n')}`,
+  ],
 ])('%s: nothing fails, and the queries meet their rows', async (_, files) => {
   const { summary, counts } = await run(files);
   expect(summary.verdict, summary.cause).toBe('valid');

@@ -1,10 +1,10 @@
 /** What pressure may do to a read or a write of a script, and what can be checked afterwards. */
-import { assignmentsOf } from '../../../base/sql-text/assignments.ts';
+import { assignmentsIn, assignmentsOf } from '../../../base/sql-text/assignments.ts';
 import { beginsWith, isPlainInsert, kindOf, verbOf } from '../../../base/sql-text/kind.ts';
 import { nondeterminismOf } from '../../../base/sql-text/nondeterminism.ts';
 import { definitionOf } from '../../../base/sql-text/tables.ts';
 import {
-  codeOf,
+  codeTokensOf,
   contentOf,
   functionAt,
   hasKeywords,
@@ -37,7 +37,7 @@ const SPLITS_WRITES = /^(?:@@)?(?:session\.)?tidb_(?:batch_|dml_type)/;
  * @param definitions the session's settings, and the statements that have defined its tables and views
  */
 export function traitsOf(sql: string, definitions: readonly (readonly Token[])[]): StatementTraits {
-  const tokens = codeOf(sql);
+  const tokens = codeTokensOf(sql);
   const isWrite = kindOf(sql) === 'write';
   const verb = verbOf(sql);
   const inserts = verb === 'insert' || verb === 'replace';
@@ -107,8 +107,7 @@ function generatesValues(definition: readonly Token[]): boolean {
 
 /** Whether a statement returns its session to the server's clock. */
 export function unfixesTime(sql: string): boolean {
-  if (!beginsWith(sql, 'set')) return false;
-  return assignmentsOf(codeOf(sql)).some(({ name, value }) => {
+  return assignmentsIn(sql).some(({ name, value }) => {
     const text = value.map(contentOf).join('');
     return name === 'timestamp' && (text.toLowerCase() === 'default' || Number(text) === 0);
   });

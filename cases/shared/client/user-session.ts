@@ -1,4 +1,7 @@
 import { ER } from '../../../base/error-codes.ts';
+import { setsVariable } from '../../../base/sql-text/assignments.ts';
+import { firstWordOf, isOnRows, kindOf } from '../../../base/sql-text/kind.ts';
+import { sentStatementsOf } from '../../../base/sql-text/statements.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
@@ -8,15 +11,12 @@ import type { NamedResult, NamedSession } from '../case-definition.ts';
 import { WrappedSession } from '../wrapped-session.ts';
 import { type ColumnWatch, withNamedRows } from './named-rows.ts';
 
-/** A single statement that leaves its transaction open, unless it fails. */
-const ON_ROWS = /^\s*(select|insert|update|delete|replace)\b[^;]*;?\s*$/i;
-/** Statements that can commit a transaction, explicitly or implicitly. */
-const COMMITS =
-  /^(commit|begin|start|create|drop|alter|truncate|rename|analyze|lock|grant|execute|call|set\b.*\bautocommit)\b/is;
+/** Apart from SET autocommit, these statements can commit a transaction, explicitly or implicitly. */
+const COMMITS = [
+  ...['commit', 'begin', 'start', 'create', 'drop', 'alter', 'truncate', 'rename', 'analyze'],
+  ...['lock', 'grant', 'execute', 'call'],
+];
 const SLEEP = /\bsleep\s*\(((?:[^()]|\([^()]*\))*)\)/gi;
-const ROLLS_BACK = /^rollback\b(?!\s+(work\s+)?to\b)/i;
-const STRINGS_AND_COMMENTS =
-  /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\/\*(?!!).*?\*\/|\/\*!\d*|(?:--\s|#)[^\n]*/gs;
 
 /**
  * The session passed to a user's operation. It detects one that does not await a statement, or
@@ -48,7 +48,8 @@ export class UserSession extends WrappedSession implements NamedSession {
 
   override async execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult> {
     this.assertNoOtherWait();
-    if (this.isRolledBack || !ON_ROWS.test(sql)) this.noteControl(sql);
+    const statements = sentStatementsOf(sql);
+    if (this.isRolledBack || !statements.every(isOnRows)) this.noteControl(statements);
     const { parameterOf } = this.ctx;
     const bound = parameterOf ? params?.map(parameterOf) : params;
     if (/sleep/i.test(sql)) this.noteSleep(sql, params);
@@ -104,13 +105,11 @@ export class UserSession extends WrappedSession implements NamedSession {
     this.ctx.liveness.allowSleep(this.sleepUs);
   }
 
-  private noteControl(sql: string): void {
+  private noteControl(statements: readonly string[]): void {
     this.mayHaveEnded = true;
-    const statements = sql.replace(STRINGS_AND_COMMENTS, ' ').split(';');
-    for (const statement of statements.map((text) => text.trim())) {
-      if (ROLLS_BACK.test(statement)) this.isRolledBack = true;
-      else if (statement !== '')
-        this.mayHaveCommitted ||= this.isRolledBack || COMMITS.test(statement);
+    for (const statement of statements) {
+      if (kindOf(statement) === 'rollback') this.isRolledBack = true;
+      else this.mayHaveCommitted ||= this.isRolledBack || commits(statement);
     }
   }
 
@@ -126,4 +125,8 @@ export class UserSession extends WrappedSession implements NamedSession {
         'to pause, execute SELECT SLEEP(0.1)',
     );
   }
+}
+
+function commits(sql: string): boolean {
+  return COMMITS.includes(firstWordOf(sql)) || setsVariable(sql, 'autocommit');
 }

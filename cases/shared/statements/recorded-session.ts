@@ -1,3 +1,6 @@
+import { firstWordOf, headOf, kindOf } from '../../../base/sql-text/kind.ts';
+import { sentStatementsOf } from '../../../base/sql-text/statements.ts';
+import { codeTokensOf, mentions } from '../../../base/sql-text/tokens.ts';
 import type {
   PossibleResponses,
   SentTransaction,
@@ -17,9 +20,8 @@ import type { CaseSession, ObservedConnection } from '../pressure/connection.ts'
 import { failureText } from '../responses.ts';
 import { WrappedSession } from '../wrapped-session.ts';
 
-const BEGINS = /^\s*(?:BEGIN|START TRANSACTION)\b[^;]*;?\s*$/i;
-const USES_TABLE = /\b(?:FROM|INTO|UPDATE) /i;
-const ENDS = /^\s*(?:COMMIT|ROLLBACK)\s*;?\s*$/i;
+/** The first words of the statements that may begin or end a transaction. */
+const CONTROLS: ReadonlySet<string> = new Set(['begin', 'start', 'commit', 'rollback']);
 
 /** The declaration of a statement that affects no row, and that is never rejected. */
 export const SUCCEEDS: PossibleResponses = {};
@@ -96,7 +98,8 @@ export class RecordedSession extends WrappedSession implements CaseSession {
 
   /** Whether a transaction is open, and its latest statement has used no table. */
   get mayLackTable(): boolean {
-    return this.open?.isAutocommit === false && !USES_TABLE.test(this.latestStatement?.sql ?? '');
+    if (this.open?.isAutocommit !== false) return false;
+    return !mentions(codeTokensOf(this.latestStatement?.sql ?? ''), 'from', 'into', 'update');
   }
 
   override get txnInfo(): TxnInfo | undefined {
@@ -198,9 +201,10 @@ export class RecordedSession extends WrappedSession implements CaseSession {
 
   /** The transaction that a statement belongs to, if any. */
   private follow(sql: string): SentTransaction | undefined {
-    if (BEGINS.test(sql)) this.begin(false);
+    const control = controlOf(sql);
+    if (control === 'begin') this.begin(false);
     const { open } = this;
-    if (ENDS.test(sql)) this.open = undefined;
+    if (control === 'end') this.open = undefined;
     if (!open?.isAutocommit) return open;
     if (this.open !== undefined) open.info = undefined;
     return this.open;
@@ -221,4 +225,13 @@ function failureOf(thrown: unknown, sql: string, wasInTransaction: boolean): Sta
     mayCommit: mayCommit(sql, wasInTransaction),
     thrown,
   };
+}
+
+/** Undefined also for several statements at once, and for COMMIT AND CHAIN. */
+function controlOf(sql: string): 'begin' | 'end' | undefined {
+  if (!CONTROLS.has(firstWordOf(sql))) return undefined;
+  const [only = '', other] = sentStatementsOf(sql);
+  if (other !== undefined) return undefined;
+  if (kindOf(only) === 'begin') return 'begin';
+  return headOf(only, 2).length === 1 ? 'end' : undefined;
 }

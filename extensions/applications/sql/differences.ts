@@ -1,5 +1,9 @@
 /** Finds what an application used that TiDB and MySQL do differently, for a note on its failure. */
 
+import { assignmentsIn } from '../../../base/sql-text/assignments.ts';
+import { beginsWith } from '../../../base/sql-text/kind.ts';
+import { columnsOf, tablesOf } from '../../../base/sql-text/tables.ts';
+import { codeTokensOf, mentions } from '../../../base/sql-text/tokens.ts';
 import type { Database } from '../../../cluster/shared/profiles.ts';
 import { errorCodeOf, FIRST_TIDB_CODE } from './failures.ts';
 import { type AppStatement, kindOf, shapeOf } from './statement.ts';
@@ -18,17 +22,19 @@ interface Difference {
   isUsed(usage: Usage): boolean;
 }
 
+const SHARED_LOCKS = ['for share', 'lock in share mode'];
+
 /** Locks act on other transactions than those that a check can name, so the whole run counts. */
 const DIFFERENCES: readonly Difference[] = [
   {
     feature: 'SKIP LOCKED',
     inTidb: 'locks nothing',
-    isUsed: ({ all }) => mentions(all, /\bskip\s+locked\b/i),
+    isUsed: ({ all }) => all.some((each) => has(each, 'skip locked')),
   },
   {
     feature: 'a shared lock',
     inTidb: 'does not exist',
-    isUsed: ({ all }) => mentions(all, /\bfor\s+share\b|\block\s+in\s+share\s+mode\b/i),
+    isUsed: ({ all }) => all.some((each) => has(each, ...SHARED_LOCKS)),
   },
   {
     feature: 'SERIALIZABLE',
@@ -47,8 +53,6 @@ const DIFFERENCES: readonly Difference[] = [
   },
 ];
 
-const AUTO_COLUMN = /^\s*create\s+table\b.*?(\w+)`?\s+\w*int(?:eger)?\b[^,]*\bauto_increment\b/is;
-
 /** One line on the differences that may bear on a failure; undefined if there is none. */
 export function differenceNote(database: Database, usage: Usage): string | undefined {
   const used = database === 'tidb' ? DIFFERENCES.filter(({ isUsed }) => isUsed(usage)) : [];
@@ -65,30 +69,43 @@ export function differenceNote(database: Database, usage: Usage): string | undef
     ...(needsGapLocks(usage)
       ? ['MySQL would also lock gaps between rows; Wavetank does not.']
       : []),
-    ...(mentions(usage.all, /^\s*lock\s+tables?\b/i)
+    ...(matches(usage.all, /^\s*lock\s+tables?\b/i)
       ? ['LOCK TABLES locks nothing in Wavetank, unlike in MySQL.']
       : []),
   ];
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
+function has({ sql }: AppStatement, ...keywords: readonly string[]): boolean {
+  return mentions(codeTokensOf(sql), ...keywords);
+}
+
+function autoColumnsOf(sql: string): string[] {
+  const columns = beginsWith(sql, 'create table') ? columnsOf(codeTokensOf(sql)) : [];
+  return columns.flatMap(
+    (column) => (mentions(column, 'auto_increment') && column[0]?.text.match(/^\w+$/)) || [],
+  );
+}
+
 /** Searches the text outside of strings. */
-function mentions(statements: readonly AppStatement[], pattern: RegExp): boolean {
+function matches(statements: readonly AppStatement[], pattern: RegExp): boolean {
   return statements.some(({ sql }) => pattern.test(sql) && pattern.test(shapeOf(sql)));
 }
 
 function setsSerializable({ sql }: AppStatement): boolean {
-  return /^\s*set\b.*isolation.*serializable/is.test(sql);
+  return assignmentsIn(sql).some(({ tokens }) =>
+    /isolation.*serializable/.test(tokens.map(({ text }) => text).join()),
+  );
 }
 
 /** Whether a statement sorts or bounds by an AUTO_INCREMENT column. Its usual name is `id`. */
 function reliesOnIdOrder(all: readonly AppStatement[]): boolean {
   if (!all.some(({ insertId }) => insertId !== undefined)) return false;
-  const declared = all.flatMap(({ sql }) => AUTO_COLUMN.exec(sql)?.[1] ?? []);
+  const declared = all.flatMap(({ sql }) => autoColumnsOf(sql));
   const names = [...new Set(['id', ...declared])].join('|');
   const column = `(?:\`?\\w+\`?\\.)?\`?\\b(?:${names})\\b\`?`;
   const use = `order\\s+by\\s+${column}|max\\(\\s*${column}|${column}\\s*(?:>|<(?![>]|=>))`;
-  return mentions(all, new RegExp(use, 'i'));
+  return matches(all, new RegExp(use, 'i'));
 }
 
 /** The statements of each explicit transaction, without its BEGIN. */
@@ -101,15 +118,14 @@ function transactionsOf(statements: readonly AppStatement[]): AppStatement[][] {
   return transactions;
 }
 
-function isLockingRead({ sql }: AppStatement): boolean {
-  return (
-    kindOf(sql) === 'locking read' || /\b(?:for\s+share|share\s+mode)\b(?!.*\bskip\b)/is.test(sql)
-  );
+function isLockingRead(statement: AppStatement): boolean {
+  const isShared = has(statement, ...SHARED_LOCKS) && !has(statement, 'skip locked');
+  return isShared || kindOf(statement.sql) === 'locking read';
 }
 
 function readsFirstAfterLock(transaction: readonly AppStatement[]): boolean {
-  const isPlain = ({ sql }: AppStatement): boolean =>
-    kindOf(sql) === 'read' && !/\b(?:for\s+(?:update|share)|share\s+mode)\b/i.test(sql);
+  const isPlain = (statement: AppStatement): boolean =>
+    kindOf(statement.sql) === 'read' && !has(statement, 'for update', ...SHARED_LOCKS);
   const before = transaction.slice(0, Math.max(0, transaction.findIndex(isPlain)));
   return before.some((each) => isLockingRead(each) || kindOf(each.sql) === 'write');
 }
@@ -120,10 +136,12 @@ function needsGapLocks({ all, involved }: Usage): boolean {
   const locks = (each: AppStatement): boolean =>
     isLockingRead(each) || (isSerializable && kindOf(each.sql) === 'read');
   return involved.flatMap(transactionsOf).some((transaction) => {
-    const inserts = transaction.map(({ sql }) => /^\s*insert\s.*?into\s+`?(\w+)/is.exec(sql)?.[1]);
+    const inserts = transaction.map(({ sql }) =>
+      beginsWith(sql, 'insert') ? tablesOf(codeTokensOf(sql))[0] : undefined,
+    );
     return inserts.some((table, at) => {
       const reads = table === undefined ? [] : transaction.slice(0, at).filter(locks);
-      return mentions(reads, new RegExp(`\\b${table}\\b`));
+      return reads.some(({ sql }) => tablesOf(codeTokensOf(sql)).includes(table ?? ''));
     });
   });
 }

@@ -1,3 +1,6 @@
+import { kindOf as kindOfText } from '../../../base/sql-text/kind.ts';
+import { replaceLexemes } from '../../../base/sql-text/lexer.ts';
+import { codeTokensOf, mentions } from '../../../base/sql-text/tokens.ts';
 import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { withValues } from '../../../cluster/wire/bound-values.ts';
 import type { SequenceResponse } from '../../../reports/model/sequence.ts';
@@ -48,9 +51,6 @@ export interface AppStatement {
 /** Stands for the SQL of an attempt to connect. */
 export const CONNECT = 'connect';
 
-/** Comments that tracing libraries put before a statement. */
-const COMMENTS = /^(?:\s|\(|\/\*.*?\*\/|(?:--|#)[^\n]*\n)*/s;
-
 export type StatementKind =
   | 'begin'
   | 'commit'
@@ -61,15 +61,12 @@ export type StatementKind =
   | 'other';
 
 export function kindOf(sql: string): StatementKind {
-  const text = sql.replace(COMMENTS, '');
-  if (/^(?:begin|start\s+transaction)\b/i.test(text)) return 'begin';
-  if (/^commit\b/i.test(text)) return 'commit';
-  if (/^rollback\b(?!\s+(?:work\s+)?to\b)/i.test(text)) return 'rollback';
-  if (/^(?:insert|update|delete|replace)\b/i.test(text)) return 'write';
-  if (!/^(?:select|with)\b/i.test(text) || !/\bfrom\b/i.test(text)) return 'other';
-  return /\bfor\s+update\b(?!.*\b(?:nowait|skip\s+locked)\b)/is.test(text)
-    ? 'locking read'
-    : 'read';
+  const kind = kindOfText(sql);
+  if (kind === 'begin' || kind === 'commit' || kind === 'rollback' || kind === 'write') return kind;
+  const tokens = kind === 'read' ? codeTokensOf(sql) : [];
+  if (!mentions(tokens, 'from')) return 'other';
+  const waits = mentions(tokens, 'for update') && !mentions(tokens, 'nowait', 'skip locked');
+  return waits ? 'locking read' : 'read';
 }
 
 /** Whether the application has received an error for it, or has lost its connection. */
@@ -87,11 +84,11 @@ export function touchesRows(sql: string): boolean {
 
 /** The statement without its values, by which two executions are recognized as the same. */
 export function shapeOf(sql: string): string {
-  return sql.replace(/'(?:[^'\\]|\\.)*'|\b\d+\b/gs, '?');
-}
-
-export function quotedName(name: string): string {
-  return `\`${name.replaceAll('`', '``')}\``;
+  return replaceLexemes(sql, (lexeme, kind) => {
+    if (kind === 'string') return '?';
+    // A tracing library puts the number of a request into a comment.
+    return lexeme.replaceAll(/\b\d+\b/g, '?');
+  });
 }
 
 /** Longer statements are truncated in violations. */

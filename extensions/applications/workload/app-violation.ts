@@ -1,4 +1,5 @@
 import { counted } from '../../../base/counted.ts';
+import { beginsWith } from '../../../base/sql-text/kind.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
 import type { SequenceEvent } from '../../../reports/model/sequence.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
@@ -103,7 +104,7 @@ function latestOf(
 ): AppStatement[] {
   const isSetting = ({ sql, response }: AppStatement): boolean =>
     response?.outcome === 'ok' &&
-    (sql === CONNECT || /^(?:USE|SET (?:NAMES|time_zone))\b/i.test(sql));
+    (sql === CONNECT || beginsWith(sql, 'use', 'set names', 'set time_zone'));
   const own = statements.filter((statement) => !isSetting(statement));
   const at = violating === undefined ? -1 : own.indexOf(violating);
   const latest = (at < 0 ? own : own.slice(0, at + STATEMENTS_MAX / 2)).slice(-STATEMENTS_MAX);

@@ -1,7 +1,7 @@
 /** Copies the tables of one simulated cluster to another, as mysqldump would. */
+import { quotedName } from '../../../base/sql-text/tokens.ts';
 import type { Datum } from '../../../cluster/shared/datum.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { quotedName } from '../sql/statement.ts';
 
 /** Statements with their parameters, which create the databases of a cluster again. */
 export type Dump = readonly (readonly [sql: string, params?: readonly Datum[]])[];

@@ -1,6 +1,7 @@
 /** Runs the `check` of an application's definition. */
 
 import { stripVTControlCharacters } from 'node:util';
+import { quotedName } from '../../../base/sql-text/tokens.ts';
 import { messageOf } from '../../../checker/errors/error-message.ts';
 import type { Breach } from '../../../checker/user-defined/rule.ts';
 import type { Datum } from '../../../cluster/shared/datum.ts';
@@ -11,7 +12,6 @@ import type { AppDefinition, Query } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import type { Machine } from '../runtime/machine.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
-import { quotedName } from '../sql/statement.ts';
 import type { Sql } from '../sql/statement-parts.ts';
 import { type AppViolation, roleOf, turningPoint } from './app-violation.ts';
 import type { Observations } from './observations.ts';

@@ -2,6 +2,7 @@
 
 import { cached } from '../../../base/cached.ts';
 import { counted } from '../../../base/counted.ts';
+import { beginsWith, verbOf } from '../../../base/sql-text/kind.ts';
 import { oneLine, shortened } from '../../../reports/terminal/terminal.ts';
 import { failureOf } from '../sql/failures.ts';
 import { type AppStatement, isWrite, shapeOf, touchesRows } from '../sql/statement.ts';
@@ -86,16 +87,12 @@ function isDefect(
 
 function actionOf(statement: AppStatement): string {
   const { tables, assigned } = partsOf(statement);
-  return JSON.stringify([
-    /insert|update|delete|select/i.exec(statement.sql)?.[0],
-    tables,
-    assigned,
-  ]);
+  return JSON.stringify([verbOf(statement.sql), tables, assigned]);
 }
 
 /** Whether its request also creates something, probably what it found missing. */
 function isBesideDdl({ activity }: AppStatement): boolean {
-  return activity.statements.some(({ sql }) => /^\s*(?:create|alter)\b/i.test(sql));
+  return activity.statements.some(({ sql }) => beginsWith(sql, 'create', 'alter'));
 }
 
 function isOfRequest({ activity }: AppStatement): boolean {

@@ -201,10 +201,13 @@ export class FindingRepeater {
       ...(output && { output }),
     };
     let example: ExecutionRecord | undefined;
-    let obstacle = 'interrupted';
+    let obstacle: string | undefined;
     for (let lost = 0; lost < MAX_LOST && !isEnough(rate) && this.mayGoOn(); ) {
-      const record = await this.executeOnce(baseline, isWhole);
-      if (record === undefined) break;
+      const record = await this.tryOnce(baseline, isWhole);
+      if (typeof record === 'string') {
+        obstacle = record;
+        break;
+      }
       const problems = judge(record, undefined, this.world.version.name);
       const exact = problems.find((problem) => hasSymptomOf(problem, original.parts));
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
@@ -222,6 +225,9 @@ export class FindingRepeater {
     }
     if (isWhole && example?.result === 'different' && this.mayGoOn())
       finding = await this.withValues(finding, example, baseline);
+    obstacle ??= this.control.stopping()
+      ? 'interrupted'
+      : 'earlier hangs or leaks have worn out the server: restart it';
     return { rate, finding, example, others: [...others], ...(rate.of === 0 && { obstacle }) };
   }
 
@@ -240,9 +246,17 @@ export class FindingRepeater {
 
   /** Undefined if its tables could not be prepared, or if its server may have been stopped. */
   async executeOnce(baseline: Baseline, isWhole = false): Promise<ExecutionRecord | undefined> {
-    const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
-    if (record === undefined || this.control.stopping()) return undefined;
-    this.addDamage(record);
+    const record = await this.tryOnce(baseline, isWhole);
+    return typeof record === 'string' ? undefined : record;
+  }
+
+  /** The record of one execution, or why there is none. */
+  private async tryOnce(baseline: Baseline, isWhole: boolean): Promise<ExecutionRecord | string> {
+    const record = await this.runner
+      .execute(baseline, isWhole)
+      .catch((error: unknown) => `its setup failed: ${failureText(error)}`);
+    if (this.control.stopping()) return 'interrupted';
+    if (typeof record !== 'string') this.addDamage(record);
     return record;
   }
 

@@ -3,6 +3,7 @@
  * each time in a new session. Only the tables differ: they are marked as Wavetank's.
  */
 
+import { beginsWith } from '../../../base/sql-text/kind.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from '../../../cases/memory/execute/ample-quota.ts';
 import { busySessions } from '../../../cases/memory/execute/busy-sessions.ts';
@@ -51,9 +52,6 @@ const REFERENCE_LIMIT_US = 120 * SECOND_US;
 
 /** The limits of the executions that keep their rows, to show how a wrong result differs. */
 const COMPARED = { attempts: 3, rows: 100_000 };
-
-/** Only tables get new names, so a setup with other objects can run only once. */
-const CREATES_OTHER_OBJECT = /^\s*CREATE\s+(?!TABLE|(?:UNIQUE\s+)?INDEX)/i;
 
 /** A script, and what its statement does without pressure. */
 export interface Baseline extends Repro {
@@ -135,10 +133,7 @@ export class ScriptRunner {
       repro: baseline,
       limitUs: limitUnderPressureUs(tookUs),
       needBytes,
-      isWhole:
-        isWhole &&
-        !scenario.isScript &&
-        !scenario.setup.some((sql) => CREATES_OTHER_OBJECT.test(sql)),
+      isWhole: isWhole && !scenario.isScript && !scenario.setup.some(createsOtherObject),
     });
     const comparison = await this.compare(baseline, responses);
     const isOwnError = scenario.isScript && !baseline.result && record.ending === 'failed';
@@ -310,4 +305,12 @@ async function resultOf(
   const digest = digestOf(result);
   if (results === undefined) digest.rows = Number(result.rows[0]?.[0] ?? 0);
   return digest;
+}
+
+/** Only tables get new names, so a setup with other objects can run only once. */
+function createsOtherObject(sql: string): boolean {
+  return (
+    beginsWith(sql, 'create') &&
+    !beginsWith(sql, 'create table', 'create index', 'create unique index')
+  );
 }

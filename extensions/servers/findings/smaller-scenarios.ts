@@ -1,3 +1,5 @@
+import { assignmentsIn } from '../../../base/sql-text/assignments.ts';
+import { beginsWith, kindOf } from '../../../base/sql-text/kind.ts';
 import { WHOLE_LISTS } from '../../../cases/memory/generate/scenarios.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
 import { withoutParameters } from '../../../checker/contract/scenario-sql.ts';
@@ -113,14 +115,14 @@ function fewerSettings(scenario: Scenario): Scenario[] {
 }
 
 function isOptionalSetting({ sql }: Scenario, setting: string): boolean {
-  if (/^USE\b/i.test(setting)) return false;
+  if (beginsWith(setting, 'use')) return false;
   return setting !== WHOLE_LISTS || !sql.includes('GROUP_CONCAT');
 }
 
 /** A write needs its transaction, so that it can be rolled back. */
 function shorterPast(scenario: Scenario): Scenario[] {
   const { past, sql } = scenario;
-  const none = past.length > 0 && /^\W*(?:SELECT|WITH)\b/i.test(sql) ? [[]] : [];
+  const none = past.length > 0 && kindOf(sql) === 'read' ? [[]] : [];
   return [...none, ...sublists(past, (each) => each !== past[0])].map((rest) => ({
     ...scenario,
     past: rest,
@@ -156,15 +158,19 @@ function fewerDigits(scenario: Scenario): Scenario[] {
 function fewerRows(scenario: Scenario): Scenario[] {
   const { setup } = scenario;
   const halved = setup.flatMap((sql, at) => {
-    const [, head, bound] = /^(INSERT\b.*<=?\s*)(\d{2,})$/is.exec(sql) ?? [];
+    const [, head, bound] = (beginsWith(sql, 'insert') && /^(.*<=?\s*)(\d{2,})$/s.exec(sql)) || [];
     return head === undefined ? [] : [setup.with(at, `${head}${Math.ceil(Number(bound) / 2)}`)];
   });
-  const fewer = [/^(?:ALTER|ANALYZE|SPLIT)\b/i, /^(?:INSERT|REPLACE|UPDATE|DELETE)\b/i].flatMap(
-    (kind) => sublists(setup, (sql) => kind.test(sql)),
-  );
-  const ofScript = (scenario.isScript ? [/^SET\b/i, /^(?!USE|CREATE DATABASE)/i] : []).flatMap(
-    (kind) => sublists(setup, (sql) => kind.test(sql)).reverse(),
-  );
+  const fewer = [
+    ...sublists(setup, (sql) => beginsWith(sql, 'alter', 'analyze', 'split')),
+    ...sublists(setup, (sql) => kindOf(sql) === 'write'),
+  ];
+  const ofScript = scenario.isScript
+    ? [
+        ...sublists(setup, (sql) => beginsWith(sql, 'set')).reverse(),
+        ...sublists(setup, (sql) => !beginsWith(sql, 'use', 'create database')).reverse(),
+      ]
+    : [];
   return [...fewer, ...ofScript, ...halved].map((smaller) => ({ ...scenario, setup: smaller }));
 }
 
@@ -174,7 +180,7 @@ function fewerRows(scenario: Scenario): Scenario[] {
  */
 function withoutUnusedSettings(scenario: Scenario, plan: string): Scenario {
   const isUsed = (setting: string): boolean => {
-    const [, name = ''] = /^SET (\w+) =/.exec(setting) ?? [];
+    const name = assignmentsIn(setting)[0]?.name ?? '';
     if (name === 'tidb_enable_lazy_cursor_fetch') return scenario.protocol === 'cursor';
     if (name === 'tidb_partition_prune_mode') return /\bPARTITION\b/i.test(scenario.setup.join());
     return plan === '' || (READERS[name]?.test(plan) ?? true);

@@ -3,8 +3,9 @@
  * invalid, which the server says at once. No cut removes a tie-breaker, so a variant of a statement
  * with one right result has one right result.
  */
-const LEXEME =
-  /\/\*.*?\*\/|(?:-- |#)[^\n]*\n|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`[^`]*`|\w+|\s+|./gs;
+
+import { beginsWith } from '../../../base/sql-text/kind.ts';
+import { lexemesOf } from '../../../base/sql-text/lexer.ts';
 
 /** The words that end a select list or a condition. */
 const CLAUSE = /^(?:FROM|WHERE|GROUP|HAVING|WINDOW|ORDER|LIMIT|UNION|EXCEPT|INTERSECT|FOR|ON)$/i;
@@ -22,11 +23,11 @@ export function smallerStatements(sql: string): string[] {
     if (/^(?:WHERE|HAVING)$/i.test(lexeme)) return [replaced([at, endOf(lexemes, at + 1, CLAUSE)])];
     if (lexeme === 'FLOOR') return withoutRounding(lexemes, at).map((cut) => replaced(...cut));
     const isGrouping = /^BY$/i.test(lexeme) && /^GROUP$/i.test(lexemes[at - 2] ?? '');
-    if (isGrouping || /^SELECT$/i.test(lexeme))
+    if (isGrouping || lexeme.toLowerCase() === 'select')
       return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
     if (/^IN$/i.test(lexeme) && /^[\d(]/.test(lexemes[at + 3] ?? ''))
       return secondHalfOfList(lexemes, at + 2).map((range) => replaced(range));
-    if (lexeme !== '(' || !/^(?:SELECT|WITH)$/i.test(lexemes[at + 1] ?? '')) return [];
+    if (lexeme !== '(' || !beginsWith(lexemes[at + 1] ?? '', 'select', 'with')) return [];
     return [text([at + 1, endOf(lexemes, at + 1)])];
   });
   return [...new Set(variants.map(tidied))].sort((a, b) => a.length - b.length);
@@ -39,13 +40,13 @@ function withoutRounding(lexemes: readonly string[], floor: number): [Range, str
   return value === undefined ? [] : [[[floor, end], `ISNULL(${value}`]];
 }
 
-/** The list after the first lexeme that matches, and a function that replaces it. */
+/** The list after the first such symbol or keyword, and a function that replaces it. */
 export function listIn(
   sql: string,
-  opening: RegExp,
+  opening: string,
 ): { readonly items: readonly string[]; with(list: string): string } {
   const lexemes = lexemesOf(sql);
-  const start = lexemes.findIndex((lexeme) => opening.test(lexeme));
+  const start = lexemes.findIndex((lexeme) => lexeme.toLowerCase() === opening);
   const ranges = itemsAfter(lexemes, start);
   return {
     items: ranges.map((range) =>
@@ -67,10 +68,6 @@ function itemsAfter(lexemes: readonly string[], at: number): Range[] {
     items.push([from, Math.min(end, endOf(lexemes, from, /^,$/))]);
   }
   return items;
-}
-
-export function lexemesOf(sql: string): string[] {
-  return sql.match(LEXEME) ?? [];
 }
 
 /** Each item of a select list or of GROUP BY, with one comma. The first keeps its hint. */

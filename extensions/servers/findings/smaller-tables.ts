@@ -1,16 +1,16 @@
 /** Smaller variants of a scenario's setup. They are cut from its text, so some are invalid. */
-import { createdTable } from '../../../base/sql-text/tables.ts';
+
+import { beginsWith, headOf, kindOf } from '../../../base/sql-text/kind.ts';
+import { lexemesOf } from '../../../base/sql-text/lexer.ts';
+import { createdTable, tablesOf } from '../../../base/sql-text/tables.ts';
+import { codeTokensOf, keywordAt } from '../../../base/sql-text/tokens.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { lexemesOf, listIn } from './smaller-statements.ts';
+import { listIn } from './smaller-statements.ts';
 
 const INDEX = /^(?:KEY|INDEX)\b/i;
 const CONSTRAINT = /^(?:PRIMARY|UNIQUE|FOREIGN|CONSTRAINT|CHECK)\b/i;
 const PARTITIONING = /\s+PARTITION\s+BY\b.*$/is;
 const CLUSTERING = /\s+(?:NON)?CLUSTERED\b/i;
-
-/** The table that a statement of the setup fills or changes. */
-const CHANGED_TABLE =
-  /^\s*(?:(?:INSERT|REPLACE)\s+(?:IGNORE\s+)?INTO|(?:ALTER|ANALYZE|SPLIT)\s+TABLE|UPDATE|DELETE\s+FROM)\s+`?([\p{L}\d_$]+)/iu;
 
 /** Without partitions, and without the indexes that the plan does not read. */
 export function withoutIndexes(scenario: Scenario, plan: string): Scenario {
@@ -49,7 +49,7 @@ function statementsOf({ past, sql, contents = '' }: Scenario): string[] {
 export function plainerTables(scenario: Scenario): Scenario[] {
   return scenario.setup.flatMap((sql, at) => {
     if (createdTable(sql) === undefined) return [];
-    const indexes = listIn(sql, /^\($/).items.filter((one) => INDEX.test(one));
+    const indexes = listIn(sql, '(').items.filter((one) => INDEX.test(one));
     const variants = [
       sql.replace(PARTITIONING, ''),
       ...indexes.map((index) => withDefinitions(sql, (one) => one !== index)),
@@ -61,8 +61,10 @@ export function plainerTables(scenario: Scenario): Scenario[] {
   });
 }
 
+/** The table that a statement of the setup creates, fills or changes. */
 function ownerOf(sql: string): string | undefined {
-  return (createdTable(sql) ?? CHANGED_TABLE.exec(sql)?.[1])?.toLowerCase();
+  const changes = kindOf(sql) === 'write' || beginsWith(sql, 'alter table', 'analyze', 'split');
+  return changes ? tablesOf(codeTokensOf(sql))[0] : createdTable(sql)?.toLowerCase();
 }
 
 /** A table is also used if one that is used is filled from it, or refers to it. */
@@ -85,13 +87,15 @@ function withUsedColumns(setup: string[], at: number, statements: readonly strin
   const table = createdTable(create)?.toLowerCase();
   if (table === undefined) return setup;
   const inserts = setup.filter(
-    (sql) => /^\s*(?:INSERT|REPLACE)/i.test(sql) && ownerOf(sql) === table,
+    (sql) => beginsWith(sql, 'insert', 'replace') && ownerOf(sql) === table,
   );
   const [insert] = inserts;
   const isFilledNext =
-    insert === setup[at + 1] && /^\s*INSERT INTO \S+\s+SELECT\s/i.test(insert ?? '');
+    insert === setup[at + 1] &&
+    beginsWith(insert ?? '', 'insert into') &&
+    keywordAt(headOf(insert ?? '', 4), 3) === 'select';
   if (inserts.length > Number(isFilledNext)) return setup;
-  const { items } = listIn(create, /^\($/);
+  const { items } = listIn(create, '(');
   const others = setup.filter(
     (sql) =>
       createdTable(sql) === undefined && !inserts.includes(sql) && wordsOf(sql).includes(table),
@@ -107,18 +111,18 @@ function withUsedColumns(setup: string[], at: number, statements: readonly strin
   const isKept = (definition: string): boolean => {
     if (CONSTRAINT.test(definition)) return true;
     if (!INDEX.test(definition)) return used.has(wordsOf(definition)[0] ?? '');
-    return listIn(definition, /^\($/).items.every((part) => used.has(wordsOf(part)[0] ?? ''));
+    return listIn(definition, '(').items.every((part) => used.has(wordsOf(part)[0] ?? ''));
   };
   if (items.every(isKept)) return setup;
   const smaller = setup.with(at, withDefinitions(create, isKept));
   if (insert === undefined) return smaller;
-  const values = listIn(insert, /^SELECT$/i);
+  const values = listIn(insert, 'select');
   const kept = values.items.filter((_, position) => isKept(items[position] ?? ''));
   return smaller.with(at + 1, values.with(` ${kept.join(', ')} `));
 }
 
 function withDefinitions(create: string, isKept: (definition: string) => boolean): string {
-  const definitions = listIn(create, /^\($/);
+  const definitions = listIn(create, '(');
   const { items } = definitions;
   return items.every(isKept) ? create : definitions.with(items.filter(isKept).join(', '));
 }

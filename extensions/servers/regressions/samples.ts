@@ -1,6 +1,7 @@
 /** Keeps the executions of a search that a comparison with the base will repeat. */
 
 import { cached } from '../../../base/cached.ts';
+import { beginsWith } from '../../../base/sql-text/kind.ts';
 import { quotaOutcomeOf } from '../../../checker/contract/degradation.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding, ContractViolation } from '../../../checker/contract/finding.ts';
@@ -59,7 +60,7 @@ export class SearchSamples {
     if (this.statements.size >= STATEMENTS_KEPT && !this.statements.has(sql)) return;
     const isPlain = quotaOutcomeOf(record) !== undefined && scenario.event === undefined;
     const known = this.statements.get(sql);
-    if (known === null || /^(?:EXPLAIN|DESC)/i.test(sql)) return;
+    if (known === null || beginsWith(sql, 'explain', 'desc', 'describe')) return;
     const changedLines = linesOfAny([record, known ?? {}]);
     const lines = changedLines && { changedLines };
     if (isPlain && (violations.length > 0 || seconds > LONGEST_SECONDS))

@@ -3,6 +3,7 @@
  * writer is taken from the same MVCC record as the value, because a client's requests do not show
  * whether or when it committed: with async commit, the commit records follow the response.
  */
+import { kindOf } from '../../../base/sql-text/kind.ts';
 import { involved } from '../../../checker/evidence-parts.ts';
 import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf } from '../../../cluster/inspect/sent-statements.ts';
@@ -14,7 +15,6 @@ import { MAX_TS } from '../../../cluster/shared/timestamp.ts';
 import type { RowsAsRead } from '../../../reports/model/retraced.ts';
 import type { InvolvedTransaction } from '../../../rules/evidence.ts';
 import type { NamedTrace } from './recorder.ts';
-import { BEGINS } from './transaction-events.ts';
 
 /** The latest writes that are kept, so that memory does not grow with the run. */
 const WRITES_KEPT = 5000;
@@ -101,7 +101,7 @@ export class LastWriters {
 
 /** An operation that was retried reports what its last transaction read. */
 function lastAttemptOf({ statements }: NamedTrace): readonly SentStatement[] {
-  const begin = statements.findLastIndex(({ sql }) => BEGINS.test(sql));
+  const begin = statements.findLastIndex(({ sql }) => kindOf(sql) === 'begin');
   return statements.slice(Math.max(begin, 0));
 }
 

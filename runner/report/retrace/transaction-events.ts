@@ -1,6 +1,7 @@
 /** The statements and store requests of transactions, as events of a sequence diagram. */
 
 import { counted } from '../../../base/counted.ts';
+import { beginsWith, kindOf } from '../../../base/sql-text/kind.ts';
 import { nameOfKey } from '../../../cluster/inspect/name-of-key.ts';
 import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
@@ -31,9 +32,6 @@ import { type NamedTrace, readerOf } from './recorder.ts';
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;
 const TWO_PHASE = ' (two-phase commit)';
-export const BEGINS = /^\s*(?:begin|start transaction)\b/i;
-const ENDS = /^\s*(?:commit|rollback)\s*$/i;
-const ROUTINE = /^\s*(set|begin|start|rollback)\b/i;
 
 /**
  * The events that concern the evidence, and the number of those that were left out.
@@ -97,9 +95,10 @@ function statementsOfTransaction(
   if (startTs === undefined || op !== undefined) return statements;
   const transactions: SentStatement[][] = [[]];
   for (const statement of statements) {
-    if (BEGINS.test(statement.sql)) transactions.push([]);
+    const kind = kindOf(statement.sql);
+    if (kind === 'begin') transactions.push([]);
     transactions.at(-1)?.push(statement);
-    if (ENDS.test(statement.sql)) transactions.push([]);
+    if (kind === 'commit' || kind === 'rollback') transactions.push([]);
   }
   const isOwn = (statement: SentStatement): boolean =>
     isNamed(statement, evidence) ||
@@ -138,7 +137,7 @@ function eventsOf(
       isRunningAt(one, atUs) ||
       one.requests.some(isNotable) ||
       endOf(one)?.outcome !== 'ok' ||
-      (!isFocused && !ROUTINE.test(one.sql)),
+      (!isFocused && !beginsWith(one.sql, 'set', 'begin', 'start', 'rollback')),
   );
   const commit = commitPointOf(requests, truth);
   const lock = requests.find(

@@ -1,3 +1,4 @@
+import { isOnRows } from '../../../../base/sql-text/kind.ts';
 import type { PressureSession } from '../../../../cases/memory/server-access.ts';
 import { STATEMENT_LIMIT_US } from '../../../../cases/shared/pressure/case-query.ts';
 import {
@@ -23,7 +24,7 @@ import { connectTo, judgedSession, type SqlNode } from '../../connect/sql-node.t
 import type { Claimant } from './log-claims.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { type ConnectionParts, RealConnection } from './real-connection.ts';
-import { KEEPS_TRANSACTION, SessionSteps } from './session-steps.ts';
+import { SessionSteps } from './session-steps.ts';
 import type { TableJournal } from './table-journal.ts';
 
 const NO_ROWS: QueryResult = {
@@ -166,7 +167,7 @@ class ContractListener implements StatementListener {
       const record = await this.executionOf(statement, failure);
       if (record)
         await observed.report(Promise.resolve(withExcuse(record, observed, fromUs)), fromUs);
-    } else if (steps.isUnderPressure && KEEPS_TRANSACTION.test(sql))
+    } else if (steps.isUnderPressure && isOnRows(sql))
       await observer.attributeSpill(steps.quotaBytes, fromUs, () => ({
         ...steps.recordOf(sql),
         ending: 'completed',
@@ -187,7 +188,7 @@ class ContractListener implements StatementListener {
     };
     if (record.ending === 'failed') return undefined;
     if (record.ending !== 'disconnected') {
-      const keepsTransaction = wasInTransaction && KEEPS_TRANSACTION.test(sql);
+      const keepsTransaction = wasInTransaction && isOnRows(sql);
       return {
         ...record,
         ...(await examineSession(session, { limitUs: STATEMENT_LIMIT_US }, keepsTransaction)),

@@ -1,24 +1,12 @@
+import { assignmentsIn } from '../../../../base/sql-text/assignments.ts';
+import { beginsWith, isOnRows, kindOf } from '../../../../base/sql-text/kind.ts';
+import { namesOf } from '../../../../base/sql-text/tables.ts';
+import { codeTokensOf, contentOf, mentions } from '../../../../base/sql-text/tokens.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { TableJournal } from './table-journal.ts';
 
-const SETS_QUOTA = /\btidb_mem_quota_query\s*=\s*([^\s,;]+)/i;
-
-/** A repetition must not change the settings of the whole server. */
-const SETS_GLOBAL = /\bGLOBAL\b/i;
-
-/** The statements that do not end a transaction, whether they succeed or not. */
-export const KEEPS_TRANSACTION = /^\W*(?:SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE)\b/i;
-
-/** Reads that a script does not need. */
-const DIAGNOSTIC = /^(?:EXPLAIN|SHOW|SELECT @@)|information_schema/i;
-
 /** A quota from here on is no pressure: it is TiDB's default. */
 const DEFAULT_QUOTA_BYTES = 2 ** 30;
-
-const SETS_THROTTLING = /\btidb_enable_rate_limit_action\s*=\s*'?(\w+)/i;
-
-/** Locks are kept in the write buffer, too. */
-const FILLS_WRITE_BUFFER = /\b(?:INSERT|REPLACE|UPDATE|DELETE)\b/i;
 
 /** What a session has set and done, as far as the judge and a bug report need it. */
 export class SessionSteps {
@@ -40,11 +28,14 @@ export class SessionSteps {
   }
 
   hasWriteBuffer(sql: string): boolean {
-    return [...this.past, sql].some((each) => FILLS_WRITE_BUFFER.test(each));
+    // Locks are kept in the write buffer, too.
+    return [...this.past, sql].some(
+      (each) => kindOf(each) === 'write' || mentions(codeTokensOf(each), 'for update'),
+    );
   }
 
   failed(sql: string): void {
-    if (/^COMMIT/i.test(sql)) this.past = [];
+    if (beginsWith(sql, 'commit')) this.past = [];
   }
 
   get isUnderPressure(): boolean {
@@ -53,37 +44,50 @@ export class SessionSteps {
 
   succeeded(sent: string): void {
     const sql = sent.trim().replace(/;$/, '');
-    if (/^SET\s/i.test(sql)) {
-      if (SETS_GLOBAL.test(sql)) return;
-      const quota = SETS_QUOTA.exec(sql)?.[1];
-      if (quota !== undefined)
-        this.quotaBytes = Math.max(
-          0,
-          /^-?\d/.test(quota) ? Number(quota) || 0 : this.serverQuotaBytes,
-        );
-      if (quota !== undefined && !sql.includes(',')) return;
-      const throttling = SETS_THROTTLING.exec(sql)?.[1];
-      if (throttling !== undefined) this.throttles = !/^(?:0|off)$/i.test(throttling);
-      const variables = sql.replaceAll(/=[^,]*/g, '');
-      this.settings.delete(variables);
-      this.settings.set(variables, sql);
-    } else if (/^(?:BEGIN|START TRANSACTION)/i.test(sql)) this.past = [sql];
-    else if (/^ROLLBACK$/i.test(sql)) this.past = [];
-    else if (/^COMMIT/i.test(sql)) {
+    const kind = kindOf(sql);
+    if (beginsWith(sql, 'set')) this.noteSettings(sql);
+    else if (kind === 'begin') this.past = [sql];
+    else if (kind === 'rollback') this.past = [];
+    else if (kind === 'commit') {
       this.journal?.add([...this.past, sql]);
       this.past = [];
     } else if (this.past.length === 0) this.journal?.add([sql]);
-    else if (!DIAGNOSTIC.test(sql)) this.past.push(sql);
+    else if (!isDiagnostic(sql)) this.past.push(sql);
+  }
+
+  private noteSettings(sql: string): void {
+    const assignments = assignmentsIn(sql);
+    // A repetition must not change the settings of the whole server.
+    if (assignments.some(({ scope }) => scope === 'global')) return;
+    const assigned = (variable: string): string | undefined =>
+      assignments
+        .findLast(({ name }) => name === variable)
+        ?.value.map(contentOf)
+        .join('');
+    const quota = assigned('tidb_mem_quota_query');
+    if (quota !== undefined)
+      this.quotaBytes = Math.max(
+        0,
+        /^-?\d/.test(quota) ? Number(quota) || 0 : this.serverQuotaBytes,
+      );
+    if (quota !== undefined && assignments.length === 1) return;
+    const throttling = assigned('tidb_enable_rate_limit_action');
+    if (throttling !== undefined) this.throttles = !/^(?:0|off)$/i.test(throttling);
+    const variables = assignments
+      .map(({ name, scope }) => (scope === 'unknown' ? sql : name))
+      .join();
+    this.settings.delete(variables);
+    this.settings.set(variables, sql);
   }
 
   recordOf(
     sql: string,
     quotaBytes = this.quotaBytes,
   ): Pick<ExecutionRecord, 'sql' | 'quotaBytes' | 'scenario'> {
-    const isRead = /^\W*(?:SELECT|WITH)\b/i.test(sql);
+    const isRead = kindOf(sql) === 'read';
     // Repetitions must leave the tables as they are.
     const past = this.past.length > 0 || isRead ? [...this.past] : ['BEGIN'];
-    const setup = KEEPS_TRANSACTION.test(sql) ? this.journal?.setupFor([...past, sql]) : undefined;
+    const setup = isOnRows(sql) ? this.journal?.setupFor([...past, sql]) : undefined;
     if (setup === undefined) return { sql, quotaBytes };
     const settings = [...this.settings.values()];
     const forSetup = settings.filter((each) => !each.includes('tidb_'));
@@ -96,4 +100,12 @@ export class SessionSteps {
     };
     return { sql, quotaBytes, scenario };
   }
+}
+
+/** Whether it is a read that a script does not need. */
+function isDiagnostic(sql: string): boolean {
+  const kind = kindOf(sql);
+  if (kind !== 'read') return kind === 'description';
+  const tokens = codeTokensOf(sql);
+  return tokens[1]?.text.startsWith('@@') === true || namesOf(tokens).has('information_schema');
 }

@@ -1,8 +1,9 @@
+import { kindOf } from '../../../../base/sql-text/kind.ts';
+import { definitionOf, namesOf } from '../../../../base/sql-text/tables.ts';
+import { codeTokensOf } from '../../../../base/sql-text/tokens.ts';
+
 /** A table whose writes are longer than this has no script. */
 const MAX_CHARACTERS = 200_000;
-
-const DEFINITION = /^\s*(CREATE|DROP)\s+TABLE\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?([\w, `]+)/i;
-const CHANGE = /^\s*(?:INSERT|REPLACE|UPDATE|DELETE|ALTER|CREATE|DROP|TRUNCATE|ANALYZE|SPLIT)\b/i;
 
 interface Entry {
   readonly order: number;
@@ -16,14 +17,20 @@ export class TableJournal {
 
   /** @param statements a committed transaction, or a single statement */
   add(statements: readonly string[]): void {
-    const changes = statements.filter((sql) => CHANGE.test(sql));
-    const [, verb = '', names = ''] = DEFINITION.exec(changes[0] ?? '') ?? [];
-    const defined = wordsOf(names);
-    if (/drop/i.test(verb)) for (const name of defined) this.tables.delete(name);
-    if (/create/i.test(verb)) this.tables.set(defined[0] ?? '', { entries: [], characters: 0 });
+    const changes = statements.filter((sql) => ['write', 'schema'].includes(kindOf(sql)));
+    const [first = ''] = changes;
+    const {
+      verb,
+      object,
+      names = [],
+    } = (kindOf(first) === 'schema' && definitionOf(codeTokensOf(first))) || {};
+    for (const name of object === 'table' ? names.map((one) => one.toLowerCase()) : []) {
+      if (verb === 'drop') this.tables.delete(name);
+      if (verb === 'create') this.tables.set(name, { entries: [], characters: 0 });
+    }
     const entry = {
       order: this.entries++,
-      statements: statements.filter((sql) => !/^\W*(?:SELECT|WITH)\b/i.test(sql)),
+      statements: statements.filter((sql) => kindOf(sql) !== 'read'),
     };
     for (const name of this.namedIn(changes)) {
       const table = this.tables.get(name);
@@ -49,10 +56,10 @@ export class TableJournal {
   }
 
   private namedIn(statements: readonly string[]): Set<string> {
-    return new Set(statements.flatMap(wordsOf).filter((word) => this.tables.has(word)));
+    return new Set(
+      statements
+        .flatMap((sql) => [...namesOf(codeTokensOf(sql))])
+        .filter((name) => this.tables.has(name)),
+    );
   }
-}
-
-function wordsOf(sql: string): string[] {
-  return sql.match(/\w+/g) ?? [];
 }

@@ -1,3 +1,4 @@
+import { beginsWith } from '../../../../base/sql-text/kind.ts';
 import { messageOf } from '../../../../checker/errors/error-message.ts';
 import type { CaseKeys } from '../../../../checker/timestamps/of-run.ts';
 import { isWrite, nameOf, type RowAddress } from '../../../../checker/timestamps/transaction.ts';
@@ -111,7 +112,7 @@ async function readAgain(
   const queries: [string, string, string][] = [];
   const { statements } = reader;
   const firstWrite = statements.findIndex(
-    ({ sql, outcome }) => outcome === 'ok' && !/^\s*(?:BEGIN|START|SET|SELECT)/i.test(sql),
+    ({ sql, outcome }) => outcome === 'ok' && !beginsWith(sql, 'begin', 'start', 'set', 'select'),
   );
   const before = firstWrite < 0 ? statements : statements.slice(0, firstWrite);
   for (const { sql, result } of suspectQueries(violation, before).slice(0, QUERIES_MAX)) {
