@@ -72,7 +72,7 @@ export function endingOf(breach: LoggedBreach): Ending {
   if (limit === 'server' || limit === 'server quota') return hasEnded ? 'killed' : 'unknown';
   if (error?.isPanic === true && (hasEnded || steps.has('worker panic'))) return 'panicked';
   if (!hasEnded) return 'unknown';
-  if (limit === 'spill' || limit === 'tiflash') return 'failed';
+  if (['spill', 'tiflash', 'transaction', 'entry'].includes(limit)) return 'failed';
   if (error !== undefined) return 'cancelled';
   return failure === undefined ? 'answered' : 'failed';
 }
@@ -85,6 +85,8 @@ const CAUSES: Readonly<Record<ReachedLimit, string>> = {
   analyze: 'exceeded tidb_mem_quota_analyze',
   disk: 'exceeded tmp-storage-quota while spilling',
   spill: 'could not spill to its temporary file',
+  transaction: 'exceeded txn-total-size-limit',
+  entry: 'wrote a row or an index entry above txn-entry-size-limit',
   tiflash: "exceeded TiFlash's memory limit",
 };
 
@@ -227,6 +229,9 @@ const REMEDIES: Readonly<Partial<Record<ReachedLimit, string>>> = {
   analyze: `${LOWER_SAMPLE_RATE}, or a higher quota`,
   disk: 'a higher tmp-storage-quota, or a higher tidb_mem_quota_query so that it spills less',
   spill: 'check that tmp-storage-path exists, is writable and has free space',
+  transaction:
+    'smaller transactions, or a higher performance.txn-total-size-limit in the configuration',
+  entry: 'smaller rows, or a higher performance.txn-entry-size-limit in the configuration',
   tiflash: "TiFlash's max_memory_usage settings; tidb_mem_quota_query does not raise that limit",
 };
 

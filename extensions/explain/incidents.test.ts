@@ -338,3 +338,16 @@ test('incidents of one statement with different literals are counted together', 
     },
   ]);
 });
+
+test.each([
+  ['[kv:8004]Transaction is too large, size: 104857900', 'txn-total-size-limit'],
+  ['[kv:8025]entry too large, the max entry size is 6291456', 'txn-entry-size-limit'],
+])('the error %s is an incident, which names %s', (error, limit) => {
+  const failure = log([
+    'command dispatched failed',
+    `[conn=7] [sql="delete from t"] [err="${error}"]`,
+  ]);
+  const [incident] = incidentsIn(failure);
+  expect(incident).toMatchObject({ ending: 'failed', title: expect.stringContaining(limit) });
+  expect(incident?.story).toContainEqual(['end', `the client received: ${error}`]);
+});

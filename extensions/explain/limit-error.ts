@@ -10,6 +10,8 @@ export type ReachedLimit =
   | 'analyze'
   | 'disk'
   | 'spill'
+  | 'transaction'
+  | 'entry'
   | 'tiflash';
 
 /** An error that denies a statement memory or temporary disk space. */
@@ -39,15 +41,18 @@ const ERRORS: readonly (readonly [text: RegExp, limit: ReachedLimit])[] = [
   [/analyzepanicduetomemoryquota/, 'analyze'],
   [/arbitrator.*KILL\(out-of-memory\)/, 'server'],
   [/:8180\]|bytheglobalmemoryarbitrator/, 'arbitrator'],
+  [/:8004\]|[Tt]ransactionistoolarge|txntoolarge,size/, 'transaction'],
+  [/:8025\]|entry(?:size)?toolarge,(?:themaxentrysize|size)/, 'entry'],
   [/Memorylimit(?:\([a-z]+\))?exceeded|Memorytrackeraccuracy/, 'tiflash'],
   [new RegExp(`(?:tmp-storage|InDisk).*(?:${FILE_ERROR.source})`), 'spill'],
 ];
 
 /** A cheap filter: a word of each error above, or of a stack that implies one. */
 const MAY_HAVE_ERROR =
-  /(?:Quota|Limit|Space)!|:81\d\d\]|tidb-server|exceed|arbitrator|accuracy|tmp-storage|InDisk|OnExceed/;
+  /(?:Quota|Limit|Space)!|:81\d\d\]|tidb-server|exceed|arbitrator|accuracy|tmp-storage|InDisk|OnExceed|too ?large/;
 /** `Error 8175 (HY000): `, `(8175, '`, `errno: 1105` and JDBC's exceptions. */
-const DRIVER_FORMAT = /\berr(?:or|no)\W{0,3}(?:1105|81\d\d)\b|\((?:1105|81\d\d),|SQL\w*Exception/i;
+const DRIVER_FORMAT =
+  /\berr(?:or|no)\W{0,3}(?:1105|8004|8025|81\d\d)\b|\((?:1105|8004|8025|81\d\d),|SQL\w*Exception/i;
 
 /** The rest of a longer error is its stack. */
 const ERROR_CHARS = 2000;

@@ -107,7 +107,9 @@ function isCompatible(breach: LoggedBreach, part: LoggedBreach): boolean {
   if (breach.quota > 0 && part.quota > 0 && breach.quota !== part.quota) return false;
   // TiFlash and ANALYZE have limits of their own, which cause no throttling or spilling in TiDB.
   const [ours, theirs] = [breach, part].map(({ error }) => error?.limit);
-  const isSeparate = [ours, theirs].some((limit) => limit === 'tiflash' || limit === 'analyze');
+  const isSeparate = [ours, theirs].some((limit) =>
+    ['tiflash', 'analyze', 'transaction', 'entry'].includes(limit ?? ''),
+  );
   if ((isSeparate || (ours && theirs)) && ours !== theirs) return false;
   return !breach.hasOtherSql(part.sql);
 }
