@@ -77,7 +77,8 @@ export default defineConfig(({ mode }) => ({
     projects: PROJECTS.map((test) => ({
       extends: true,
       // A test of a sentence must not depend on where its line breaks.
-      test: { ...test, env: { COLUMNS: '2000', ...MODES[mode] } },
+      // Build 0 starts its soaks from seed 1, so no test depends on chance.
+      test: { ...test, env: { COLUMNS: '2000', GITHUB_RUN_NUMBER: '0', ...MODES[mode] } },
     })),
     exclude: NO_TESTS,
     sequence: { sequencer: LongFilesFirst },

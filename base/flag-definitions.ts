@@ -67,6 +67,7 @@ export type FlagDefinition =
   | ['json', 'switch', 'run' | 'soak' | 'soak merge' | 'plan' | 'report'
       | 'replay' | 'shrink' | 'check' | 'reproduce' | 'preflight'
       | 'quota' | 'explain']
+  | ['keep', 'switch', 'shrink']
   | ['keep-passing', 'switch', 'soak' | 'soak merge']
   | ['key-count', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']

@@ -32,6 +32,7 @@ export type {
   RandomSource,
   Round,
 } from '../nemesis/nemesis.ts';
+export { keptScenarios } from './kept-scenarios.ts';
 export { type Checked, type Kept, type RunRequest, run, type Simulated, simulate } from './run.ts';
 export type { RunFlags } from './run-flags.ts';
 

@@ -42,3 +42,10 @@ test('simulate is unknown without a required situation, as a saved run is', asyn
     expect.stringContaining('never arose: long-outage'),
   ]);
 });
+
+test('a plan can be given as its steps', async () => {
+  const plan = [{ at: '0s', until: '50ms', fault: 'pause', target: 'tikv-1' }];
+  const run = await simulate({ case: 'bank', seed: 1, runTime: '100ms', plan });
+  expect(run.plan).toMatchObject([{ fault: 'pause', target: 'tikv-1', untilUs: 50_000 }]);
+  await expect(simulate({ plan: [{ at: 'soon' }] })).rejects.toThrow('faults[0].at: expected');
+});

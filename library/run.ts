@@ -2,6 +2,7 @@ import type { Application, CaseDefinition } from '../cases/shared/case-definitio
 import type { Op } from '../checker/history.ts';
 import type { PlannedFault } from '../nemesis/faults/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
+import { renderText } from '../reports/text/text.ts';
 import { UNWATCHED } from '../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../runner/phases/run-phases-on-node.ts';
 import { judgeRun } from '../runner/report/judge-run.ts';
@@ -20,8 +21,12 @@ export interface RunRequest extends Omit<RunFlags, 'nemesis'> {
   readonly case?: CaseDefinition | Application | string;
   /** Definitions, paths or names; the default is that of `--nemesis`. Empty: no faults. */
   readonly nemesis?: readonly (Nemesis | string)[] | string;
-  /** A file with a fault plan, instead of nemeses. */
-  readonly plan?: string;
+  /** A fault plan instead of nemeses: its file, or its steps as that file would list them. */
+  readonly plan?: string | readonly object[];
+  /** A configuration file. None is read by default, except for a `scenario`. */
+  readonly config?: string;
+  /** The name of a scenario in `config`, or else in `harness.config.yaml`. */
+  readonly scenario?: string;
   /** An `AbortSignal` that ends the run early. The history up to that point is still checked. */
   readonly signal?: { readonly aborted: boolean };
 }
@@ -66,6 +71,8 @@ export interface Kept extends Omit<Simulated, 'history' | 'plan'> {
   readonly folder: string;
   /** Path of the HTML report; empty if it could not be written. */
   readonly report: string;
+  /** The result as the terminal prints it, for the message of a failed test. */
+  readonly text: string;
 }
 
 /** Runs a case in memory. Throws a `UsageError` for an invalid setting. */
@@ -90,15 +97,17 @@ export async function run(request: RunRequest = {}): Promise<Kept> {
   const stopping = (): boolean => request.signal?.aborted === true;
   const resolved = await readRequest(request);
   const onVerdict = (): void => startIndex(resolved.out);
-  const { summary, checks } = await runAndKeep({
+  const saved = await runAndKeep({
     ...resolved,
     stopping,
     onVerdict,
     progress: SILENT,
   });
+  const { summary, checks } = saved;
   for (const warning of summary.warnings ?? []) process.emitWarning(warning, 'WavetankWarning');
   addToIndex(resolved.out, summary.runDir, SILENT.say);
   const { verdict, seed, hash, runDir: folder, report } = summary;
   const cause = verdict === 'valid' ? '' : summary.cause;
-  return { verdict, cause, checks, seed, hash, folder, report };
+  const text = renderText(saved, { colour: false });
+  return { verdict, cause, checks, seed, hash, folder, report, text };
 }

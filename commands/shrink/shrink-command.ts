@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { span } from '../../base/virtual-time.ts';
 import { loadExtension } from '../../extensions.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
@@ -11,6 +12,7 @@ import { commandLines, sections } from '../../reports/text/layout.ts';
 import { rowLines } from '../../reports/text/row-lines.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
+import { DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
 import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
@@ -20,6 +22,7 @@ import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
 import { savedFindings } from '../shared/saved-findings.ts';
 import { runNamed } from '../shared/saved-run.ts';
+import type { KeptScenario } from './keep.ts';
 import type { NotReproduced } from './shrink.ts';
 import type { ShrinkFlags } from './shrink-options.ts';
 
@@ -34,6 +37,8 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
   const jobs = parseJobs(flags) ?? availableParallelism();
   const saved = await savedFindings(run, flags);
+  if (saved && flags.keep)
+    throw new UsageError('--keep takes only a simulated run: leave out this flag');
   if (saved) return (await loadExtension('serverFindings')).shrinkFindings(saved, flags, budgetMs);
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
@@ -60,8 +65,20 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs ?? 0)}`);
     return EXIT.unknown;
   }
-  printResult(flags, report, (look) => renderShrinkText(report, look));
+  const kept = flags.keep && (await (await import('./keep.ts')).keep(report, flags.config));
+  printResult(flags, report, (look) => renderShrinkText(report, look) + keptText(kept, look));
   return EXIT.valid;
+}
+
+function keptText(kept: KeptScenario | undefined, look: TextOptions): string {
+  if (kept === undefined) return '';
+  const { file, name, usual } = kept;
+  const config = file === DEFAULT_CONFIG ? undefined : file;
+  const command = formatCommand('run', [], { config, scenario: name });
+  return sections([
+    usual !== undefined && fitted(look, `the new scenario ${usual} runs what a soak ran before`),
+    commandLines(`kept in ${file}`, command, look),
+  ]);
 }
 
 function whyNotShrunk(

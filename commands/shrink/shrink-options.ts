@@ -4,7 +4,9 @@ import type { Texts } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { jobsOption, withOut, withOutput } from '../flags/setting-options.ts';
 
-export type ShrinkFlags = OutputFlags & OutFlags & Texts<'budget' | 'jobs'>;
+export type ShrinkFlags = OutputFlags &
+  OutFlags &
+  Texts<'budget' | 'jobs'> & { readonly keep?: true };
 
 const MINUTE_MS = 60_000;
 /** Trials as long as the saved run for which the default budget has room. */
@@ -30,6 +32,10 @@ export function withShrinkOptions(command: Command): Command {
     .option(
       '--budget <duration>',
       `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m to ${defaultBudgetMs(ROUND_TRIALS.mostMs) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure, and longer on a busy machine; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,
+    )
+    .option(
+      '--keep',
+      'add the smallest run to the configuration, as a scenario that every soak runs',
     )
     .addOption(jobsOption());
 }

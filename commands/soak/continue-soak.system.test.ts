@@ -37,7 +37,7 @@ test('--folder refuses a folder whose files a soak would replace, and --out keep
   expect(readFileSync(join(cwd, 'results/index.html'), 'utf8')).toBe('<html>mine</html>');
 });
 
-test('a finished soak is refused, and an unfinished one continues only with the same code', async () => {
+test('a finished soak is run again, and an unfinished one continues only with the same code', async () => {
   const { cwd, wavetank, refusal } = project();
   const library = pathToFileURL(builtFile('library.js'));
   writeFileSync(join(cwd, 'query.mjs'), "export const QUERY = 'SELECT 1';\n");
@@ -54,7 +54,10 @@ test('a finished soak is refused, and an unfinished one continues only with the 
   const soak = `soak ./own.mjs --seeds=1..2 --folder=gate ${QUICK}`;
   const commit = { CI_COMMIT_SHA: 'a' };
   expect((await wavetank(soak, commit)).exitCode).toBe(0);
-  expect(await refusal(soak, commit)).toContain('gate holds a finished soak, which is valid');
+  // A retried job runs again, beside the result of its first attempt.
+  expect((await wavetank(soak, commit)).exitCode).toBe(0);
+  const logs = ['gate', 'gate-attempt-1'].map((name) => join(cwd, name, 'ledger.ndjson'));
+  expect(logs.map((log) => readFileSync(log, 'utf8').trim().split('\n').length)).toEqual([2, 2]);
   expect(await refusal('soak --resume=gate', commit)).toContain('has run all its seeds');
 
   rmSync(join(cwd, 'gate/summary.json'));

@@ -1,8 +1,10 @@
 /** Whether an existing soak may be continued, so that its verdict is about one thing. */
 
+import { resolve } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { loadExtension } from '../../extensions.ts';
+import { portablePath } from '../../runner/settings/project-path.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import {
   type Digests,
@@ -17,6 +19,8 @@ import { formatShard, type Shard } from '../../runner/soak/folder/soak-seeds.ts'
 import { plansOf } from '../../runner/soak/scenarios/planned.ts';
 import { readSoakState } from '../../runner/soak/state/soak-state.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
+import { moveOwnFolder } from '../../runner/store/claim/move-folder.ts';
+import { isTaken } from '../../runner/store/claim/own-files.ts';
 import { versions } from '../../runner/store/version.ts';
 
 const NEW_SOAK = 'start a soak in a new folder';
@@ -33,13 +37,22 @@ export async function digestsOfPlan(plan: SoakPlan): Promise<Digests> {
 }
 
 /** `--folder` continues only a soak that was interrupted, killed or damaged. */
-export function assertUnfinished(folder: SoakFolder): void {
-  const report = finishedReport(folder);
-  if (report === undefined) return;
-  const more =
-    report.ending === 'complete' ? '' : `, or run more seeds with ${resumeCommand(folder)}`;
+export function isFinished(folder: SoakFolder): boolean {
+  return finishedReport(folder) !== undefined;
+}
+
+/**
+ * Makes room for a retried job, and keeps the evidence of the earlier attempt. Returns its new path.
+ * Throws a `UsageError` if the folder holds more than that soak.
+ */
+export function setAside(folder: SoakFolder, out: string): string {
+  const path = resolve(folder.path);
+  let attempt = 1;
+  while (isTaken(`${path}-attempt-${attempt}`)) attempt++;
+  const aside = `${path}-attempt-${attempt}`;
+  if (path !== resolve(out) && moveOwnFolder(path, aside)) return portablePath(aside);
   throw new UsageError(
-    `--folder: ${folder.path} holds a finished soak, which is ${report.verdict}: name a new folder${more}`,
+    `--folder: ${folder.path} holds a finished soak beside other files: name a new folder`,
   );
 }
 

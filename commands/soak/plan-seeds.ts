@@ -45,6 +45,8 @@ export interface Pinned extends Pick<MergedKeys, 'case' | 'settings' | 'chosen' 
   readonly faults: WrittenPlan | undefined;
   /** Whether a ledger keeps the load and the memory settings of its preset, as in a scenario. */
   readonly keepsPreset?: boolean;
+  /** Whether a seed generates nothing, as in a kept scenario. */
+  readonly isExact?: boolean;
 }
 
 export type Planning = Pick<SoakStart, 'flags' | 'out' | 'say'>;
@@ -77,7 +79,7 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
     ...given,
     ...(given.nemeses && excludedNemeses.length > 0 && { excludedNemeses }),
   };
-  const isFixed = runTimeUs !== undefined || application !== undefined;
+  const isFixed = runTimeUs !== undefined || application !== undefined || pinned.isExact;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
   const chosen = parseFlag('run-time', RUN_TIME_RANGE, planning.flags.runTime) ?? fixed;
   const runTime = chosen ?? defaultRunTime(name, target);
@@ -105,11 +107,16 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
   const requiredNemeses = swarm.faults ? requiredByPlan(swarm.faults) : options.requiredNemeses;
   return {
     case: name,
-    swarm,
+    swarm: pinned.isExact && target.isSimulated ? exactly(swarm, given) : swarm,
     checkDeterminism: planning.flags.checkDeterminism === true,
     ...(requiredNemeses?.length && { requiredNemeses }),
     ...(pinned.leftOut.length > 0 && { leftOut: pinned.leftOut }),
   };
+}
+
+/** The seeds take the defaults of a single run for whatever the user has left open. */
+function exactly(swarm: Swarm, given: Settings): Swarm {
+  return { ...swarm, pins: { ...given, ...(swarm.faults && { nemeses: [NONE] }) }, isExact: true };
 }
 
 function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm['runTime'] {

@@ -6,6 +6,7 @@ import { inScenario } from '../../runner/request/in-scenario.ts';
 import { type KeySources, mergeKeys } from '../../runner/request/merge-keys.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { folderAt, planOf, readConfig } from '../../runner/request/resolve.ts';
+import type { Combination } from '../../runner/scenarios/combinations.ts';
 import {
   combinationsOf,
   selectScenarios,
@@ -15,8 +16,8 @@ import type { Scenario } from '../../runner/scenarios/scenario.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
-import { ENDLESS_SEEDS } from '../../runner/soak/folder/soak-seeds.ts';
 import { type DraftScenario, planOfScenarios } from '../../runner/soak/scenarios/compose-plan.ts';
+import { TRACE_VERSION } from '../../runner/store/version.ts';
 import { type Planning, planSeeds } from './plan-seeds.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 
@@ -28,11 +29,16 @@ export interface PlannedSoak {
   readonly out: string;
 }
 
-/** A named case stands for a soak of its own, unless `--scenario` is given too. */
+/**
+ * A named case stands for a soak of its own, unless `--scenario` is given too.
+ *
+ * @param first the first seed, unless `--seeds` gives them
+ */
 export async function planSoak(
   caseName: string | undefined,
   flags: SoakFlags,
   say: (text: string) => void,
+  first = 1n,
 ): Promise<PlannedSoak> {
   const file = await readConfig(flags.config);
   // A soak takes a range for its run time.
@@ -48,14 +54,18 @@ export async function planSoak(
   const fileName = configFileOf(flags.config);
   // A soak has its own seeds, and only a scenario can fix one.
   const sources = { file, fileName, top: writtenKeys(file), given, unused: ['seed'] as const };
-  if (scenarios.length === 0) return planPlain(sources, planning);
+  if (scenarios.length === 0) return planPlain(sources, planning, first);
   const drafts: DraftScenario[] = [];
   for (const one of scenarios)
     drafts.push(await inScenario(one, flagged, () => draftOf(one, sources, planning)));
-  return { ...planOfScenarios(drafts, flags.seeds), out };
+  return { ...planOfScenarios(drafts, flags.seeds ?? `${first}..`), out };
 }
 
-async function planPlain(sources: KeySources, planning: Planning): Promise<PlannedSoak> {
+async function planPlain(
+  sources: KeySources,
+  planning: Planning,
+  first: bigint,
+): Promise<PlannedSoak> {
   const { flags, out } = planning;
   // A file that is named has always applied in full.
   const top = flags.config === undefined ? sources.top : sources.file;
@@ -63,7 +73,8 @@ async function planPlain(sources: KeySources, planning: Planning): Promise<Plann
   const plan = await planSeeds({ ...keys, faults: await planOf(flags, keys) }, planning);
   const { required = [], target } = keys.chosen;
   const isEndless = flags.untilFailure || flags.for !== undefined || target !== undefined;
-  const seeds = flags.seeds ?? (isEndless ? ENDLESS_SEEDS : SOAK_DEFAULTS.seeds);
+  const last = isEndless ? '' : first + BigInt(SOAK_DEFAULTS.seeds - 1);
+  const seeds = flags.seeds ?? `${first}..${last}`;
   return { plan: { ...plan, ...(required.length > 0 && { required }) }, seeds, out };
 }
 
@@ -82,10 +93,12 @@ async function draftOf(
   };
   const combinations: DraftScenario['combinations'][number][] = [];
   let required: Settings['required'];
-  for (const combination of combinationsOf(scenario, { ...given, settings: fixed })) {
+  const all = combinationsOf(scenario, { ...given, settings: fixed });
+  for (const combination of scenario.kept ? withNeighbours(scenario) : all) {
     const keys = await mergeKeys({ ...sources, scenario: { whole: scenario, keys: combination } });
     const faults = await planOf(flags, keys);
-    const plan = await planSeeds({ ...keys, faults, keepsPreset: true }, planning);
+    const isExact = scenario.kept !== undefined;
+    const plan = await planSeeds({ ...keys, faults, keepsPreset: true, isExact }, planning);
     const { seed: fixedSeed } = combination.settings;
     if (fixedSeed !== undefined && (scenario.runs ?? 1) > 1)
       throw new UsageError('--seed: every run would be the same: remove it, or remove "runs"');
@@ -93,6 +106,19 @@ async function draftOf(
     combinations.push({ values: combination.values, plan: { ...plan, swarm } });
     ({ required } = keys.settings);
   }
-  const { name, runs, forMs, maxUnknown } = scenario;
-  return { name, runs, forMs, maxUnknown, required: required ?? [], combinations };
+  const { name, runs, forMs, maxUnknown, kept } = scenario;
+  const limits = { runs, forMs, maxUnknown, required: required ?? [] };
+  return { name, ...limits, ...(kept && { keptFailure: kept.failure }), combinations };
+}
+
+/** With the seed itself, a kept scenario of another trace version runs this many. */
+const NEIGHBOURS = 5;
+
+/** A new trace version shifts the timing of a kept run, so another seed may meet its failure. */
+function withNeighbours(scenario: Scenario): Combination[] {
+  if (scenario.kept?.traceVersion === TRACE_VERSION) return [{ ...scenario, values: {} }];
+  return Array.from({ length: NEIGHBOURS }, (_, step) => {
+    const seed = String(BigInt.asUintN(64, BigInt(scenario.settings.seed ?? 1) + BigInt(step)));
+    return { ...scenario, settings: { ...scenario.settings, seed }, values: { seed } };
+  });
 }

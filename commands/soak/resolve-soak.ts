@@ -14,7 +14,13 @@ import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { fromProject } from '../../runner/soak/folder/plan-files.ts';
 import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
-import { SEED_RANGE, SHARD, type Shard, seedsOf } from '../../runner/soak/folder/soak-seeds.ts';
+import {
+  rangesOf,
+  SEED_RANGE,
+  SHARD,
+  type Shard,
+  seedsOf,
+} from '../../runner/soak/folder/soak-seeds.ts';
 import { plansOf } from '../../runner/soak/scenarios/planned.ts';
 import { plannedSeeds } from '../../runner/soak/state/soak-state.ts';
 import { REDIS_ADDRESS } from '../flags/redis-address.ts';
@@ -23,9 +29,11 @@ import {
   assertSameSeeds,
   assertSameSubject,
   assertSeedsLeft,
-  assertUnfinished,
   digestsOfPlan,
+  isFinished,
+  setAside,
 } from './continue-soak.ts';
+import { firstNewSeed, repeatCommand } from './new-seeds.ts';
 import { NEMESIS_NAMES } from './plan-seeds.ts';
 import { planSoak } from './plan-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
@@ -46,6 +54,8 @@ export interface ResolvedSoak {
   /** Percentage of inconclusive seeds that is tolerated. */
   readonly maxUnknown: number | undefined;
   readonly out: string;
+  /** The command that repeats a soak whose seeds the user has not given. */
+  readonly repeat?: string;
 }
 
 /** Finds or creates the folder of a soak. Throws a `UsageError` before anything is written. */
@@ -80,9 +90,9 @@ export async function resolveSoak(
   return { ...place, seeds, range, jobs, queue, timeoutMs, forMs, maxUnknown };
 }
 
-type Place = Pick<ResolvedSoak, 'folder' | 'out'>;
+type Place = Pick<ResolvedSoak, 'folder' | 'out' | 'repeat'>;
 
-/** A new soak, or the unfinished one in `--folder` if it is the same soak. */
+/** A new soak. If `--folder` has the same one, that is continued, or repeated if it is finished. */
 async function fromFlags(
   caseName: string | undefined,
   flags: SoakFlags,
@@ -92,17 +102,23 @@ async function fromFlags(
   const { folder: path } = flags;
   if (path !== undefined) folderAt('--folder', path);
   const earlier = path !== undefined && SoakFolder.isOne(path) ? SoakFolder.open(path) : undefined;
-  if (earlier !== undefined) assertUnfinished(earlier);
-  const { plan: absolute, seeds, out } = await planSoak(caseName, flags, say);
+  const unfinished = earlier && !isFinished(earlier) ? earlier : undefined;
+  // An unfinished soak is continued with the seeds that it has drawn.
+  const drawn = unfinished && rangesOf(unfinished.record.seeds)?.[0]?.[0];
+  const first = drawn ?? BigInt(firstNewSeed(shard !== undefined));
+  const { plan: absolute, seeds, out } = await planSoak(caseName, flags, say, first);
   const plan = fromProject(absolute, process.cwd());
-  if (earlier === undefined) {
-    const digests = await digestsOfPlan(absolute);
-    return { folder: SoakFolder.create(out, path, plan, seeds, { shard, digests }), out };
+  if (earlier !== undefined) {
+    assertSamePlan(earlier, plan);
+    assertSameSeeds(earlier, seeds, shard);
+    await assertSameSubject(earlier);
+    if (earlier === unfinished) return { folder: earlier, out };
+    say(`the earlier attempt is now in ${setAside(earlier, out)}`);
   }
-  assertSamePlan(earlier, plan);
-  assertSameSeeds(earlier, seeds, shard);
-  await assertSameSubject(earlier);
-  return { folder: earlier, out };
+  const digests = await digestsOfPlan(absolute);
+  const folder = SoakFolder.create(out, path, plan, seeds, { shard, digests });
+  if (flags.seeds !== undefined) return { folder, out };
+  return { folder, out, repeat: repeatCommand(caseName, flags, seeds) };
 }
 
 /** A soak to resume; its settings come from its record. */

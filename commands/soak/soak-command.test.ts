@@ -109,7 +109,7 @@ describe('the plan of a soak', () => {
   });
 
   test.each(['--for 2h', '--until-failure'])('with %s has no limit of 100 seeds', async (flag) => {
-    expect((await here(flag)).range).toBe('1..1000000');
+    expect((await here(flag)).range).toBe('1..');
   });
 
   test('of six-hour ledger runs has a paced load, no storms, and time for each seed', async () => {

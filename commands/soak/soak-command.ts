@@ -125,6 +125,7 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
     : cases;
   progress.say(`${subject}, ${describeSeeds(range)}, ${place}`);
   progress.say(`to watch: ${formatCommand('report', [folder.path])}`);
+  if (resolved.repeat !== undefined) progress.say(`to repeat: ${resolved.repeat}`);
   if (hasOtherGenerator(plan.swarm))
     progress.say("the remaining seeds use today's generator, not the soak's own");
   const { wavetank } = versions();

@@ -56,7 +56,10 @@ function planCases({ scenarios = [], verdict, cause, failures }: SoakReport): Te
     (one) => one.verdict !== 'valid',
   );
   const parts = [
-    ...scenarios.map((one) => ({ ...one, name: `scenario ${one.name}` })),
+    // A failed seed has its own test case, so its scenario would count the failure twice.
+    ...scenarios
+      .filter((one) => one.verdict !== 'invalid')
+      .map((one) => ({ ...one, name: `scenario ${one.name}` })),
     ...(verdict === 'valid' || isExplained ? [] : [{ name: 'soak', verdict, cause }]),
   ];
   return parts.map((one) => {

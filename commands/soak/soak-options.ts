@@ -34,7 +34,7 @@ export type SoakFlags = RawFlags &
   };
 
 export const SOAK_DEFAULTS = {
-  seeds: '1..100',
+  seeds: 100,
   /** For a named case other than the ledger; unpaced, one seed would cost as much as fifty. */
   pacing: { transfersPerSecond: 100 },
 } as const;
@@ -48,7 +48,7 @@ export function withSoakOptions(command: Command): Command {
     .option('--scenario <a,b,…>', 'run only these scenarios of the configuration file')
     .option(
       '--seeds <a..b>',
-      `seeds to run; 5000.. gives only the first (default: as many as the scenarios need, or ${SOAK_DEFAULTS.seeds}; with --for, --until-failure or --target: no limit)`,
+      `seeds to run; 5000.. gives only the first (default: new seeds, as many as the scenarios need, or ${SOAK_DEFAULTS.seeds}; with --for, --until-failure or --target: no limit)`,
     )
     .option('--shard <k/n>', 'run only shard k of n, to divide the seeds among machines')
     .option(

@@ -57,7 +57,7 @@ describe('an existing server', () => {
     const { machine, wavetank } = await withConfig(
       `${PLAIN_SQL}nemesis: [random_kill]\ncluster: { tikv: 4 }\nmemory: { quota: 16MB }\n`,
     );
-    const said = /nemesis, cluster.tikv of the configuration, which do not apply/g;
+    const said = /nemesis, cluster.tikv of the configuration/g;
     const run = await wavetank('run bank --run-time=1s');
     expect([run.exitCode, run.all.match(said)?.length]).toEqual([0, 1]);
     const page = /^report: (.*)/m.exec(run.all)?.[1] ?? '';

@@ -31,6 +31,8 @@ export interface ScenarioResult extends ScenarioTotals {
   readonly name: string;
   /** For each situation that it requires, how often that arose. */
   readonly required: Readonly<Record<string, number>>;
+  /** Present if `shrink --keep` added it, and the failure that it repeats has occurred again. */
+  readonly hasReturned?: true;
   /** One for each combination of its matrix, or a single one without values. */
   readonly combinations: readonly CombinationResult[];
 }

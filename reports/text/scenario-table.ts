@@ -37,7 +37,7 @@ export function scenarioTable(scenarios: readonly ScenarioResult[], options: Tex
     );
     if (row.isCombination) return below(`${sign} ${name}: ${outcome || breaches}`);
     // A failure is described above the table.
-    const reason = verdict === 'unknown' ? [below(problem)] : [];
+    const reason = verdict === 'unknown' || row.hasReturned ? [below(problem)] : [];
     return [lineOf(painted(options, verdict, sign), row, breaches), ...reason];
   };
   const lines = groups.flatMap((group) => {

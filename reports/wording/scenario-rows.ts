@@ -25,6 +25,8 @@ export interface ScenarioRow {
   readonly peak: string;
   /** Why it did not pass; empty if it did. */
   readonly problem: string;
+  /** Whether it is a kept scenario whose failure has returned. */
+  readonly hasReturned?: boolean;
 }
 
 /**
@@ -41,7 +43,7 @@ export function scenarioRows(
     const isCompared = comparesVerifications(scenario);
     const shown = isCompared ? parts : parts.filter(isShown);
     return [
-      rowOf(scenario.name, scenario, false),
+      { ...rowOf(scenario.name, scenario, false), hasReturned: scenario.hasReturned === true },
       ...shown.map((one) => ({
         ...rowOf(describeValues(one.values), one, true),
         values: one.values,

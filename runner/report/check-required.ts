@@ -33,7 +33,7 @@ export function checkRequired(
   return [result];
 }
 
-function situationsOf(checks: readonly CheckResult[], counters: Counters): SituationCounts {
+export function situationsOf(checks: readonly CheckResult[], counters: Counters): SituationCounts {
   const namesOf = (some: readonly CheckResult[]): string[] => some.map(({ name }) => name);
   return countSituations({
     counters,

@@ -56,7 +56,8 @@ export interface MergedKeys extends RunKeys, Tested {
 }
 
 /** Throws a `UsageError` for a setting that would have no effect. */
-export async function mergeKeys(sources: KeySources): Promise<MergedKeys> {
+export async function mergeKeys(all: KeySources): Promise<MergedKeys> {
+  const sources = all.scenario?.whole.kept ? withoutTop(all) : all;
   const { file, top, scenario, given, definition, defaultCase = DEFAULT_CASE } = sources;
   const ofScenario = scenario?.keys ?? { settings: {} };
   const name = locate(given.case ?? ofScenario.case ?? top.case ?? defaultCase);
@@ -72,7 +73,10 @@ export async function mergeKeys(sources: KeySources): Promise<MergedKeys> {
   rejectIneffective(tested, { ...own.settings, ...given.settings });
 
   // A later key replaces one at the top, and a plan and a list of nemeses replace each other.
-  const replaced = [...namesIn(later), ...(own.plan || later.nemeses ? ['plan', 'nemeses'] : [])];
+  const replaced = [
+    ...namesIn(later),
+    ...(own.plan || given.plan || later.nemeses ? ['plan', 'nemeses'] : []),
+  ];
   const written = writtenKeys(file);
   const open = without(written.settings, replaced);
   if (isOfFile) rejectAtTop(sources, tested, open);
@@ -85,7 +89,7 @@ export async function mergeKeys(sources: KeySources): Promise<MergedKeys> {
   const plan = isDropped('plan') ? undefined : top.plan;
 
   const inherited = { settings: without(top.settings, dropped), ...(plan && { plan }) };
-  const merged = overridden(inherited, own);
+  const merged = overridden(overridden(inherited, own), { ...given, settings: {} });
   const settings = { ...merged.settings, ...given.settings };
   const lacksPlan = top.plan !== plan && !replaced.includes('plan');
   const unwanted = [...dropped.filter((key) => isAsked(key, open)), ...ofOtherRows];
@@ -96,6 +100,12 @@ export async function mergeKeys(sources: KeySources): Promise<MergedKeys> {
     chosen: setAmong(namesIn({ ...written.settings, ...later }), settings),
     leftOut: [...unwanted.map(keyOf), ...(lacksPlan ? ['plan'] : [])],
   };
+}
+
+/** A kept scenario is exactly the run that failed, whatever is added to the file later. */
+function withoutTop(sources: KeySources): KeySources {
+  const top = { settings: setAmong(['out', 'expectedFindings'], sources.file.settings) };
+  return { ...sources, file: top, top };
 }
 
 function keyOf(name: SettingName): string {

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
@@ -21,7 +21,7 @@ import { assertCounts, targetOf } from '../settings/target.ts';
 import type { WrittenPlan } from '../settings/written-plan.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import type { RunCommandFlags } from './common-flags.ts';
-import { configFileOf } from './config-file.ts';
+import { configFileOf, DEFAULT_CONFIG } from './config-file.ts';
 import { inScenario } from './in-scenario.ts';
 import { located } from './locate.ts';
 import { type KeySources, type MergedKeys, mergeKeys } from './merge-keys.ts';
@@ -38,16 +38,23 @@ export interface Resolved {
   readonly totalMs?: number;
 }
 
+/** What a program can pass instead of the name of a file. */
+interface FromProgram {
+  readonly definition?: Given['definition'];
+  readonly plan?: WrittenPlan | undefined;
+}
+
 /** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
 export async function resolve(
   caseName: string | undefined,
   flags: RunCommandFlags,
-  definition?: Given['definition'],
+  { definition, plan }: FromProgram = {},
 ): Promise<Resolved> {
   const file = await readConfig(flags.config);
   const given = {
     ...(caseName !== undefined && { case: caseName }),
     settings: parseSettings(flags),
+    ...(plan && { plan: () => plan }),
   };
   const sources = { file, fileName: configFileOf(flags.config), top: file, given, definition };
   if (flags.scenario === undefined) return resolveWith(sources, flags, drawSeed());
@@ -72,8 +79,8 @@ async function resolveScenario(
   const sources = { ...ofCommand, top: writtenKeys(file), scenario: { whole: scenario, keys } };
   const resolved = await resolveWith(sources, flags, drawn);
   // Only these can be given again by the name of the scenario and some flags.
-  if (given.case !== undefined || flags.plan !== undefined || scenario.matrix.length > 0)
-    return resolved;
+  const hasOwnPlan = (flags.plan ?? given.plan) !== undefined;
+  if (given.case !== undefined || hasOwnPlan || scenario.matrix.length > 0) return resolved;
   // The scenario may be valid only with the flags.
   const unflagged = { ...sources, given: { settings: {} } };
   const alone = await resolveWith(unflagged, {}, drawn).catch(() => undefined);
@@ -82,8 +89,9 @@ async function resolveScenario(
   return { ...resolved, options: { ...resolved.options, scenario: named } };
 }
 
+/** It has at most eight digits, so that it can be read out. */
 function drawSeed(): string {
-  return randomBytes(8).readBigUInt64LE().toString();
+  return String(randomInt(1, 100_000_000));
 }
 
 /** @param seed the seed if none is set */
@@ -141,8 +149,11 @@ export async function readConfig(config: string | false | undefined): Promise<Fi
   if (file === false) return { settings: {} };
   // Schemas take a tenth of a start, and are loaded when there is a file to check.
   const { parseConfig } = await import('../scenarios/config.ts');
-  const read = parseConfig(file, readText('--config', file));
-  if (read.case === undefined || !isCodeFile(read.case) || !isShrunkConfig(file)) return read;
+  const text = readText('--config', file);
+  if (!isShrunkConfig(file)) return parseConfig(file, text);
+  // A shrunk run is deep in the results folder, and has the paths of its project.
+  const read = parseConfig(file, text, DEFAULT_CONFIG);
+  if (read.case === undefined || !isCodeFile(read.case)) return read;
   return { ...read, case: findSource(read.case, dirname(file)) };
 }
 

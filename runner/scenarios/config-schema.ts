@@ -23,6 +23,7 @@ export type BlockValue = Readonly<Record<string, unknown>> & {
   readonly runs?: number;
   readonly 'max-unknown'?: number;
   readonly matrix?: Readonly<Record<string, readonly unknown[]>>;
+  readonly kept?: { readonly failure: string; readonly 'trace-version': number };
   readonly scenarios?: Readonly<Record<string, BlockValue>>;
 };
 
@@ -60,13 +61,23 @@ export const SCENARIO_KEYS = {
   matrix: blockOf(matrixKeys()).optional(),
 };
 
+const KEPT = z
+  .strictObject({
+    failure: scalarSchema(someText('the name of a check')),
+    'trace-version': scalarSchema(wholeNumber(1, 1_000_000)),
+  })
+  .optional();
+
 const { out: _, ...OF_SCENARIO } = runKeys();
 
 export const CONFIG_SCHEMA = z.strictObject({
   ...runKeys(),
   ...SCENARIO_KEYS,
   scenarios: z
-    .preprocess(refuseList, z.record(NAME, blockOf({ ...OF_SCENARIO, ...SCENARIO_KEYS })))
+    .preprocess(
+      refuseList,
+      z.record(NAME, blockOf({ ...OF_SCENARIO, ...SCENARIO_KEYS, kept: KEPT })),
+    )
     .optional(),
 }) as z.ZodType<BlockValue>;
 

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../base/usage-error.ts';
 import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
@@ -198,4 +199,35 @@ test.each([
 test('a wrong entry in a second list of expected findings is located', () => {
   const [problem] = complaints('expected-findings: [pd.ids]\nexpected-findings:\n  - pd.idz');
   expect(problem).toContain(`${FILE}:3:5 `);
+});
+
+test("YAML's merge key copies the keys of another scenario", () => {
+  const text =
+    'scenarios:\n  a: &base { case: bank, run-time: 1s }\n  b: { <<: *base, case: bank2 }';
+  const [, b] = parseConfig('c.yaml', text).scenarios ?? [];
+  expect(b).toMatchObject({ case: 'bank2', settings: { runTimeUs: 1e6 } });
+});
+
+test('every path begins beside the file', () => {
+  const text = `case: ./own.mjs
+nemesis: [pause, ./nap.mjs]
+target: processes:servers.yaml
+base: v8.5.3
+out: results
+memory: { scripts: [sql] }
+scenarios: { a: { matrix: { case: [bank, ./other.mjs] } } }`;
+  const { settings, scenarios, ...top } = parseConfig('ci/c.yaml', text);
+  const inCi = (name: string): string => join('ci', name);
+  expect(top.case).toBe(inCi('own.mjs'));
+  expect(settings).toEqual({
+    nemeses: ['pause', inCi('nap.mjs')],
+    target: `processes:${inCi('servers.yaml')}`,
+    base: 'v8.5.3',
+    out: inCi('results'),
+    scripts: [inCi('sql')],
+  });
+  expect(scenarios?.[0]?.matrix[0]?.values.map((one) => one.case)).toEqual([
+    'bank',
+    inCi('other.mjs'),
+  ]);
 });

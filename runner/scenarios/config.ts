@@ -1,6 +1,5 @@
 /** Reads `harness.config.yaml`: the keys at its top, and its scenarios. */
 
-import { dirname, isAbsolute, join } from 'node:path';
 import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { ALL_CASES, CASES } from '../../cases/index.ts';
@@ -17,6 +16,7 @@ import { SETTING_LIST, SETTINGS, type SettingName, settingsFrom } from '../setti
 import { unknownName } from '../settings/suggest.ts';
 import { parsePlan, type WrittenPlan } from '../settings/written-plan.ts';
 import { statesDefaults } from '../store/read/configuration.ts';
+import { besideFile, caseBeside, settingsBeside } from './config-paths.ts';
 import { type BlockValue, CONFIG_SCHEMA, SCENARIO_KEYS, suggestKey } from './config-schema.ts';
 import { mergeLists } from './merge-lists.ts';
 import {
@@ -29,6 +29,7 @@ import {
 
 /** The top of the file or a scenario, with a way to name the line of one of its keys. */
 interface Block {
+  /** The file beside which its paths begin. */
   readonly file: string;
   readonly value: BlockValue;
   locate(path: readonly PropertyKey[], message: string): string;
@@ -40,10 +41,14 @@ function readConfigYaml(file: string, text: string): CheckedYaml<BlockValue> {
   return readCheckedYaml(file, text, CONFIG_SCHEMA, suggestKey, (all) => mergeLists(all, key));
 }
 
-/** Throws a `UsageError` with one line `file:line:column path: …` for each problem. */
-export function parseConfig(file: string, text: string): FileSettings {
+/**
+ * Throws a `UsageError` with one line `file:line:column path: …` for each problem.
+ *
+ * @param origin the file beside which its paths begin, if that is another
+ */
+export function parseConfig(file: string, text: string, origin = file): FileSettings {
   refuseChaosMesh(file, text);
-  const top: Block = { file, ...readConfigYaml(file, text) };
+  const top: Block = { file: origin, ...readConfigYaml(file, text) };
   const keys = runKeysOf(top);
   const scenarios = Object.keys(top.value.scenarios ?? {}).map((name) => scenarioOf(name, top));
   checkSize(scenarios, top);
@@ -66,7 +71,7 @@ export function atSetting(
 }
 
 function runKeysOf(block: Block): RunKeys {
-  const { value, locate } = block;
+  const { file, value, locate } = block;
   for (const key of Object.keys(NAMED)) checkNames(key, value[key], (text) => locate([key], text));
   if (value.plan !== undefined && value.nemesis !== undefined)
     throw new UsageError(locate(['plan'], 'a plan replaces the nemeses: remove one of the two'));
@@ -74,8 +79,8 @@ function runKeysOf(block: Block): RunKeys {
     second === undefined ? value[first] : (value[first] as BlockValue | undefined)?.[second],
   );
   return {
-    ...(value.case !== undefined && { case: value.case }),
-    settings,
+    ...(value.case !== undefined && { case: caseBeside(file, value.case) }),
+    settings: settingsBeside(file, settings),
     ...(value.plan !== undefined && { plan: () => planOf(block) }),
   };
 }
@@ -88,7 +93,7 @@ function planOf({ file, value, locate }: Block): WrittenPlan {
       steps,
       locate: (path, text) => locate(['plan', 'faults', ...path] as PropertyKey[], text),
     };
-  const path = isAbsolute(named) ? named : join(dirname(file), named);
+  const path = besideFile(file, named);
   return parsePlan(path, readText(locate(['plan'], '').slice(0, -2), path, FILE_LIMITS.plan));
 }
 
@@ -98,6 +103,8 @@ function scenarioOf(name: string, top: Block): Scenario {
     value: top.value.scenarios?.[name] ?? {},
     locate: (path, message) => top.locate(['scenarios', name, ...path], message),
   };
+  const { kept } = own.value;
+  if (kept !== undefined) return keptScenarioOf(name, own, kept);
   // Either key replaces the length at the top, so that `runs` is not cut short by a default time.
   const length = (own.value.for ?? own.value.runs) === undefined ? top.value : own.value;
   const withMatrix = own.value.matrix === undefined ? top : own;
@@ -123,7 +130,25 @@ function scenarioOf(name: string, top: Block): Scenario {
   };
 }
 
-function axesOf({ value, locate }: Block): MatrixAxis[] {
+/** It is one exact run, so neither it nor the top of the file can multiply it. */
+function keptScenarioOf(name: string, own: Block, kept: NonNullable<BlockValue['kept']>): Scenario {
+  const keys = runKeysOf(own);
+  const stray = Object.keys(SCENARIO_KEYS).find((key) => own.value[key] !== undefined);
+  if (stray !== undefined)
+    throw new UsageError(own.locate([stray], 'a kept scenario is one run: remove this key'));
+  if (keys.settings.seed === undefined)
+    throw new UsageError(own.locate(['kept'], 'a kept scenario is one run: add its seed'));
+  return {
+    ...keys,
+    name,
+    matrix: [],
+    kept: { failure: kept.failure, traceVersion: kept['trace-version'] },
+    locate: (message, setting) =>
+      own.locate(setting && setting in keys.settings ? SETTINGS[setting].key : [], message),
+  };
+}
+
+function axesOf({ file, value, locate }: Block): MatrixAxis[] {
   return Object.entries(value.matrix ?? {}).map(([key, given]) => {
     const [setting = 'case'] = SETTING_LIST.find(([, one]) => one.key.join('.') === key) ?? [];
     const texts = new Set<string>();
@@ -134,8 +159,8 @@ function axesOf({ value, locate }: Block): MatrixAxis[] {
       if (texts.has(text)) throw new UsageError(at(`${text} is listed twice: remove one`));
       texts.add(text);
       return setting === 'case'
-        ? { text, case: text, settings: {} }
-        : { text, settings: { [setting]: one } };
+        ? { text, case: caseBeside(file, text), settings: {} }
+        : { text, settings: settingsBeside(file, { [setting]: one }) };
     });
     return { key, setting, values };
   });

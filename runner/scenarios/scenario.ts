@@ -33,9 +33,19 @@ export interface ScenarioLimits {
   readonly maxUnknown?: number | undefined;
 }
 
+/** What `shrink --keep` records of the failure that a scenario repeats. */
+export interface KeptFailure {
+  /** The check that failed. */
+  readonly failure: string;
+  /** With another version, the same seed may no longer meet the failure. */
+  readonly traceVersion: number;
+}
+
 export interface Scenario extends RunKeys, ScenarioLimits {
   readonly name: string;
   readonly matrix: readonly MatrixAxis[];
+  /** Present if it is exactly one run, which takes no setting from the top of the file. */
+  readonly kept?: KeptFailure;
   /** `file:line:column path: message`, at a setting if the scenario has it, or else at its name. */
   locate(message: string, setting?: SettingName): string;
 }

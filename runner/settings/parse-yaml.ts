@@ -44,7 +44,7 @@ export function parseYaml(
     return `${file}:${line}:${col} ${message}`;
   };
   // A seed has more digits than a double can hold. The library's check of keys is quadratic.
-  const composer = new Composer({ intAsBigInt: true, uniqueKeys: false });
+  const composer = new Composer({ intAsBigInt: true, uniqueKeys: false, merge: true });
   const [first, second] = composer.compose(tokensOf(text, lines, at), true, text.length);
   const document = first as Document;
   normalize?.(document);

@@ -62,7 +62,7 @@ function generatedOptions(
   onTarget: OptionsOnServers | undefined,
 ): RunOptions {
   const { application, pins } = swarm;
-  if (application !== undefined) {
+  if (application !== undefined || swarm.isExact) {
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }

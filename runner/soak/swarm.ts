@@ -87,6 +87,8 @@ export interface Swarm {
   readonly faults?: readonly PlanStep[];
   /** The seed that a scenario has fixed, from which each of its runs is generated. */
   readonly fixedSeed?: string;
+  /** Present in a kept scenario, whose seeds generate nothing. */
+  readonly isExact?: true;
   /** Present in a scenario, whose ledger has the load and the memory settings of its preset. */
   readonly keepsPreset?: true;
   /** The version of the generator that began the soak. It is absent for version 1. */

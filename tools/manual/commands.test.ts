@@ -120,9 +120,12 @@ describe('commands in the manual', () => {
 });
 
 describe('configuration in the manual', () => {
-  // A list holds the steps of a CI job.
+  // A list holds the steps of a job for GitHub, and the key `wavetank` a job for GitLab.
   const blocks = pages().flatMap(({ name, text }) =>
-    [...text.matchAll(/^```yaml\n(?!- )(.*?)^```$/gms)].map(([, yaml = '']) => ({ name, yaml })),
+    [...text.matchAll(/^```yaml\n(?!- |wavetank:)(.*?)^```$/gms)].map(([, yaml = '']) => ({
+      name,
+      yaml,
+    })),
   );
 
   test.each(blocks)('of $name is accepted', async ({ yaml }) => {

@@ -3,8 +3,8 @@ import { parseRange, parseSeed, type Scalar } from '../../settings/scalar.ts';
 /** Maximum number of seeds in a soak; their numbers are held in memory. */
 const SEEDS_MAX = 1_000_000n;
 
-/** The seeds of a soak that ends with its time, its first failure, or an interrupt. */
-export const ENDLESS_SEEDS = `1..${SEEDS_MAX}`;
+/** How stored soaks spell an open range from 1. */
+const ENDLESS_SEEDS = `1..${SEEDS_MAX}`;
 
 /** The first and the last seed. */
 export type SeedInterval = readonly [from: bigint, to: bigint];

@@ -91,7 +91,15 @@ function setupOfPlan(plan: SoakPlan): SetupEntry[] {
     searchTime,
     ...rest
   } = swarm;
-  const { allowsMix, notInMix = [], application, keepsPreset, fixedSeed = '', ...others } = rest;
+  const {
+    allowsMix,
+    notInMix = [],
+    application,
+    keepsPreset,
+    isExact,
+    fixedSeed = '',
+    ...others
+  } = rest;
   // A new field of the plan does not compile until it has an entry. The version has these two.
   others satisfies Record<Exclude<keyof typeof others, 'product' | 'version'>, never>;
   const settings = SETTING_LIST.flatMap(([name, { flag }]) =>
@@ -102,7 +110,7 @@ function setupOfPlan(plan: SoakPlan): SetupEntry[] {
   const ranges = [runTime, searchTime ?? []].flat().map(describeRange);
   const ofGenerator = {
     generator,
-    'generated load': keepsPreset ? 'none' : '',
+    'generated load': keepsPreset || isExact ? 'none' : '',
     'fixed seed': fixedSeed,
     faults: planned ?? (pins.nemeses ?? nemeses).join(', '),
     'fault plan': faults ? describeFaultPlan(faults) : '',

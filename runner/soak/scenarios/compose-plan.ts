@@ -2,19 +2,15 @@
 import { ALL_CASES } from '../../../cases/index.ts';
 import type { ScenarioLimits } from '../../scenarios/scenario.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
-import {
-  ENDLESS_SEEDS,
-  formatRanges,
-  isOpenRange,
-  mergedRanges,
-  rangesOf,
-} from '../folder/soak-seeds.ts';
+import { isOpenRange, mergedRanges, rangesOf } from '../folder/soak-seeds.ts';
 import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
 import { divideSeeds, type SeedDemand } from './divide-seeds.ts';
 import type { PlannedCombination, PlannedScenario } from './planned.ts';
 
 /** A scenario whose combinations have no seeds yet. */
-export interface DraftScenario extends ScenarioLimits, Pick<PlannedScenario, 'name' | 'required'> {
+export interface DraftScenario
+  extends ScenarioLimits,
+    Pick<PlannedScenario, 'name' | 'required' | 'keptFailure'> {
   readonly combinations: readonly Omit<PlannedCombination, 'seeds'>[];
 }
 
@@ -26,16 +22,16 @@ const USUAL_RUNS = { oneCase: 1, allCases: 100 };
  */
 export function planOfScenarios(
   drafts: readonly DraftScenario[],
-  range: string | undefined,
+  range: string,
 ): { readonly plan: SoakPlan; readonly seeds: string } {
-  const isClosed = range !== undefined && !isOpenRange(range);
+  const isClosed = !isOpenRange(range);
   const demands = drafts.flatMap((draft) =>
     draft.combinations.map(({ plan }) => demandOf(draft, plan, isClosed)),
   );
-  const shares = divideSeeds(mergedRanges(rangesOf(range ?? ENDLESS_SEEDS) ?? []), demands);
+  const shares = divideSeeds(mergedRanges(rangesOf(range) ?? []), demands);
   const unassigned = shares.values();
   const scenarios = drafts.map((draft): PlannedScenario => {
-    const { name, required, maxUnknown, forMs } = draft;
+    const { name, required, maxUnknown, forMs, keptFailure } = draft;
     const combinations = draft.combinations.map((one) => {
       return { ...one, seeds: unassigned.next().value as string };
     });
@@ -44,14 +40,13 @@ export function planOfScenarios(
       required,
       ...(maxUnknown !== undefined && { maxUnknown }),
       ...(forMs !== undefined && { forMs }),
+      ...(keptFailure !== undefined && { keptFailure }),
       isTimed: isTimed(draft),
       combinations,
     };
   });
   const plans = drafts.flatMap(({ combinations }) => combinations.map(({ plan }) => plan));
-  const used = formatRanges(mergedRanges(rangesOf(shares.join()) ?? []));
-  const seeds = range ?? (drafts.some(isTimed) ? ENDLESS_SEEDS : used);
-  return { plan: { ...sharedBy(plans), scenarios }, seeds };
+  return { plan: { ...sharedBy(plans), scenarios }, seeds: range };
 }
 
 function isTimed({ runs, forMs, combinations }: DraftScenario): boolean {

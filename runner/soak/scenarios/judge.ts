@@ -87,7 +87,11 @@ function judge(
     (isMatrix ? shortfallOfMatrix(entries, all, shortfalls, evidence) : shortfalls[0]) ??
     describeMissingSituations(awaited, counts, run, provocationAsKeys);
   const result = { name: scenario.name, ...resultOf(all, tolerance, lack), required, combinations };
-  return { result, tolerance };
+  const { keptFailure } = scenario;
+  const hasReturned = keptFailure && all.some(({ failedChecks }) => failedChecks.has(keptFailure));
+  if (!hasReturned) return { result, tolerance };
+  const cause = 'the kept failure has returned';
+  return { result: { ...result, cause, hasReturned: true }, tolerance };
 }
 
 /** What a combination lacks of its plan; undefined if nothing. */

@@ -17,6 +17,8 @@ export interface PlannedScenario {
   readonly maxUnknown?: number;
   /** The wall time of all its combinations together, in ms. */
   readonly forMs?: number;
+  /** Only of a kept scenario: the check whose failure it repeats. */
+  readonly keptFailure?: string;
   /** Whether it runs until its time is up. Otherwise every one of its seeds must run. */
   readonly isTimed: boolean;
   readonly combinations: readonly PlannedCombination[];
@@ -74,11 +76,13 @@ export function labelOfEntry({ scenario, values }: Entry): string {
 }
 
 /**
- * The order in which they run. Those with a number of seeds come first, so that the others can share
- * the time that is left.
+ * The order in which they run. Kept scenarios come first, because a short night must have them.
+ * Those with a number of seeds follow, so that the others can share the time that is left.
  */
 export function inRunningOrder(entries: readonly Entry[]): Entry[] {
-  return entries.toSorted((a, b) => Number(a.scenario.isTimed) - Number(b.scenario.isTimed));
+  const rankOf = ({ scenario }: Entry): number =>
+    scenario.keptFailure === undefined ? 1 + Number(scenario.isTimed) : 0;
+  return entries.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Each combination begins with another shard, so that those of a single seed spread evenly. */

@@ -18,6 +18,8 @@ export class CombinationTotals {
   readonly span = { fromSeconds: Number.POSITIVE_INFINITY, untilSeconds: 0 };
   readonly counters = new CounterSum<ResultCounters>();
   readonly targets = new Set<string>();
+  /** The checks that its invalid seeds have violated. */
+  readonly failedChecks = new Set<string>();
   private readonly exercised = new Set<string>();
 
   add(result: SeedResult): void {
@@ -27,6 +29,8 @@ export class CombinationTotals {
     if (outcome === 'unknown') this.unknownSeeds.push(seed);
     else if (verdict === 'invalid') this.invalidSeeds++;
     else if (verdict === 'unknown') this.harnessErrors++;
+    if (verdict === 'invalid')
+      for (const { check } of [result, ...(result.violations ?? [])]) this.failedChecks.add(check);
     this.simulatedSeconds += result.simulatedSeconds;
     this.span.fromSeconds = Math.min(this.span.fromSeconds, soakSeconds - result.wallSeconds);
     this.span.untilSeconds = Math.max(this.span.untilSeconds, soakSeconds);

@@ -63,7 +63,14 @@ export class Terminal {
       cwd: this.folder,
       // Neither CI nor the test runner may change the output, and npx must download nothing.
       extendEnv: false,
-      env: { PATH, HOME, NO_COLOR: '1', BROWSER: 'none', npm_config_offline: 'true' },
+      env: {
+        PATH,
+        HOME,
+        NO_COLOR: '1',
+        BROWSER: 'none',
+        BUILD_NUMBER: '0',
+        npm_config_offline: 'true',
+      },
       stdin: 'ignore',
       all: true,
       reject: false,
