@@ -1,4 +1,5 @@
 import { count } from '../../base/counted.ts';
+import { formatFlags } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
@@ -16,8 +17,9 @@ import { describeCost, rejectOversizedLedger } from '../../runner/run/ledger-siz
 import { type Progress, progressOn, SILENT } from '../../runner/run/progress.ts';
 import { isCutOff, timeLimitOf } from '../../runner/run/time-limit.ts';
 import { warn } from '../../runner/run/warn.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
-import { portable } from '../../runner/settings/project-path.ts';
+import { portable, portablePath } from '../../runner/settings/project-path.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { addToIndex, startIndex } from '../../runner/soak/results-folder/write-index.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -85,6 +87,7 @@ export async function runCommand(
     out,
     progress: { ...progress, update },
     isLive: true,
+    keptFlags: keptFlagsOf(flags, out),
     wallLimitMs,
     timeLimit,
     stopping: () => isCutOff(timeLimit),
@@ -97,6 +100,14 @@ export async function runCommand(
     interrupt.dispose();
   });
   return conclude(report, flags, out);
+}
+
+/** A printed command may leave out the configuration, so it names the results folder of that too. */
+function keptFlagsOf(flags: RunCommandFlags, out: string): string {
+  const { out: given, for: wallLimit, yes, json, quiet, verbose } = flags;
+  const isDefault = given === undefined && portablePath(out) === portablePath(DEFAULTS.out);
+  const folder = isDefault ? undefined : portablePath(out);
+  return formatFlags({ out: folder, for: wallLimit, yes: yes === true, json, quiet, verbose });
 }
 
 function sayVerdict({ verdict, headline, cause, report }: RunSummary, progress: Progress): void {

@@ -6,7 +6,9 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { rowsOfRun } from '../../reports/summary/run-rows.ts';
 import type { RunRecord } from '../../runner/store/read/record.ts';
+import { RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
@@ -91,6 +93,21 @@ describe('on a full disk a finding still decides, and the missing file is report
     expect(stderr).toMatch(/^wavetank: cannot write store\/\S+: no space left on the device$/);
   });
 });
+
+test('a live report has the progress and no tick, and its next command keeps the flags', async () => {
+  const flags = ['--run-time=300h', '--transfers-per-second=5', '--out=results', '--for=1h'];
+  const running = wavetank(['run', 'ledger', ...SMALL, ...flags]);
+  const saved = (): RunReport | undefined =>
+    runsIn(join(folder, 'results')).map((run) => new RunFolder(run).readReport())[0];
+  while (!saved()?.running?.progress?.includes('left') || !saved()?.summary.operations.ok)
+    await sleep(200);
+  const live = saved() as RunReport;
+  running.kill('SIGINT');
+  expect(live.running?.progress).toMatch(/^\d+ %, .+ left$/);
+  expect(rowsOfRun(live).map(({ name }) => name)).toContain('money');
+  expect(rowsOfRun(live).filter(({ verdict }) => verdict !== undefined)).toEqual([]);
+  expect((await running).stdout).toMatch(/--ledger-age=.* --out=results --for=1h --quiet$/m);
+}, 180_000);
 
 test('a running test has a report; Ctrl-C ends it with all checks, and it replays', async () => {
   const running = wavetank(['run', 'ledger', ...SMALL, '--run-time', '300h']);

@@ -76,6 +76,8 @@ export interface RunReport {
 export interface Running {
   /** When the data was written, in ISO 8601. */
   readonly updatedAt: string;
+  /** Of a run: `27 %, 12 min left`. */
+  readonly progress?: string;
 }
 
 /** The result of a check. Its counts are absent if they were not recorded. */

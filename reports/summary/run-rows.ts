@@ -2,7 +2,9 @@
 
 import { counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { RUN_CHECKS } from '../../checker/rows/catalogue.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
+import type { ResultCounters } from '../model/result-counters.ts';
 import type { RunReport } from '../model/run-report.ts';
 import { baseRows } from '../wording/base-answer.ts';
 import { expectedIn } from '../wording/expected.ts';
@@ -25,8 +27,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   const { counters, violations = [] } = summary;
   if (counters.rows === undefined) return [];
   const rows = rowsOfChecks({
-    // No check is decided before the end.
-    counters: running ? { ...counters, rows: {} } : counters,
+    counters: running ? undecided(counters) : counters,
     violations: violationsByRow([{ counters, violations }]),
     expectedPanics: expectedIn(checks).length === 0 ? wordingOf(summary).expectedPanics : undefined,
   });
@@ -37,7 +38,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
       !violations.some(({ signature, label }) => label && signature === one),
   );
   const soFar = [
-    ...rows.map((row) => withRemarks(row, report)),
+    ...rows.map((row) => withRemarks(running ? withoutVerdict(row) : row, report)),
     ...rowWith('growth', growthLines(summary.servers?.growth)),
     ...rowWith('expected', [expected.join('; ')]),
     ...baseRows(
@@ -52,6 +53,20 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     uncheckedLeaks(checks),
   ]);
   return [...soFar, ...undecidedRows(checks), withRecoveryReason(notChecked, report)];
+}
+
+/** No check has passed before the end, and so no mechanism of memory control has held. */
+function undecided(counters: ResultCounters): ResultCounters {
+  const rows = Object.fromEntries(RUN_CHECKS.map(({ name }) => [name, { runs: 1, undecided: 1 }]));
+  const { memory: soFar } = counters;
+  if (typeof soFar !== 'object') return { ...counters, rows };
+  const { mechanisms: _, ...memory } = soFar;
+  return { ...counters, rows, memory };
+}
+
+/** A violation counts at once. */
+function withoutVerdict({ verdict, ...row }: ResultRow): ResultRow {
+  return verdict === 'invalid' ? { ...row, verdict } : row;
 }
 
 function withRemarks(row: ResultRow, { remarks }: Reported): ResultRow {

@@ -18,6 +18,7 @@ import { hasSetting, type RunOptions } from '../settings/options.ts';
 import { replayCommand, shortCommand, shownSettings } from '../settings/replay-command.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { FILES, foldersIn, RunFolder } from '../store/run-folder.ts';
+import type { ReportInput } from './report-input.ts';
 
 /** The part of the table that no client of the run wrote; undefined for a new ledger. */
 export function describeLoaded(options: RunOptions, { phases }: PhasesResult): string | undefined {
@@ -30,7 +31,7 @@ export function describeLoaded(options: RunOptions, { phases }: PhasesResult): s
 }
 
 /** A ledger that has not reached its run time goes on with a generated table of its age. */
-export function fromReachedAge(options: RunOptions, result: PhasesResult): NextCommand[] {
+export function fromReachedAge({ options, result, keptFlags = '' }: ReportInput): NextCommand[] {
   const { endedEarly, phases, simulatedUs, planStartUs } = result;
   const wasCutShort = endedEarly
     ? endedEarly.reason === 'interrupt'
@@ -49,7 +50,8 @@ export function fromReachedAge(options: RunOptions, result: PhasesResult): NextC
     runTimeUs: options.runTimeUs - ranUs,
     caseOverrides: { ...options.caseOverrides, ledgerAgeUs: ledgerAgeUs + ranUs },
   };
-  return [{ purpose: FROM_REACHED_AGE, command: shortCommand(rest, FILES.plan) }];
+  const command = `${shortCommand(rest, FILES.plan)} ${keptFlags}`.trimEnd();
+  return [{ purpose: FROM_REACHED_AGE, command }];
 }
 
 /** A simulated run on the version of the issue, if the quota has cancelled a verification. */

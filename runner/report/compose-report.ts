@@ -63,11 +63,7 @@ function nextCommands(input: ReportInput, replay: string, hasFailure: boolean): 
   // Only the program that defined such a case can run it again.
   if (isInProgram(input.options.case)) return [];
   const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
-  return [
-    ...folderCommands(input, hasFailure),
-    ...fromReachedAge(input.options, input.result),
-    again,
-  ];
+  return [...folderCommands(input, hasFailure), ...fromReachedAge(input), again];
 }
 
 /** Log lines shown before and after the first violation; virtual µs. */

@@ -17,6 +17,8 @@ export interface ReportInput {
   readonly versions: RunReport['versions'];
   readonly logs: LogStore;
   readonly find: (indices: readonly number[]) => Promise<Op[]>;
+  /** The user's flags that are no settings of the run, such as `--out=results`. */
+  readonly keptFlags?: string | undefined;
   /** Paths as they are printed. */
   readonly paths: { readonly folder: string; readonly html: string; readonly plan: string };
 }

@@ -3,6 +3,7 @@ import type { PhasesResult, RunState } from '../phases/input-and-result.ts';
 import { pageOf } from '../report/render.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { isInUse, StoreError } from '../store/store-error.ts';
+import { positionOf, TimeLeft } from './time-left.ts';
 
 /** A run that ends sooner needs no report but its last; wall ms. */
 const FIRST_MS = 2000;
@@ -14,6 +15,7 @@ export class LiveReport {
   private readonly beganMs = performance.now();
   private dueMs = this.beganMs + FIRST_MS;
   private violations = 0;
+  private readonly timeLeft: TimeLeft;
 
   constructor(
     private readonly folder: RunFolder,
@@ -21,7 +23,10 @@ export class LiveReport {
     private readonly warn: (text: string) => void,
     /** If false, only violations are saved. */
     private readonly isPeriodic: boolean,
-  ) {}
+    wallLimitMs?: number,
+  ) {
+    this.timeLeft = new TimeLeft(this.beganMs, wallLimitMs);
+  }
 
   lacksViolationOf(state: RunState): boolean {
     return state.violations.length > this.violations;
@@ -29,6 +34,7 @@ export class LiveReport {
 
   /** A new violation is saved at once, so that it survives a kill. */
   updateIfDue(state: RunState): Promise<void> | undefined {
+    this.timeLeft.observe(state, performance.now());
     const isDue = this.isPeriodic && performance.now() >= this.dueMs;
     if (!isDue && !this.lacksViolationOf(state)) return undefined;
     this.violations = state.violations.length;
@@ -37,9 +43,11 @@ export class LiveReport {
 
   private async update(state: RunState): Promise<void> {
     try {
+      const progress = [positionOf(state), ...this.timeLeft.describe(state, performance.now())];
       // Without options the page leaves out the simulator, which is most of its size.
       const { options: _, ...composed } = await this.compose(state.resultSoFar());
-      const report = { ...composed, running: { updatedAt: new Date().toISOString() } };
+      const running = { updatedAt: new Date().toISOString(), progress: progress.join(', ') };
+      const report = { ...composed, running };
       this.folder.writeReport(report);
       this.folder.write(FILES.html, pageOf(this.folder, report));
       this.scheduleNext();

@@ -7,7 +7,6 @@ import { printable } from '../../reports/terminal/printable.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type { RunState } from '../phases/input-and-result.ts';
-import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import {
   ERASE_LINE,
   type ProgressPart,
@@ -17,6 +16,7 @@ import {
   type WorkDone,
   widthOf,
 } from './progress-line.ts';
+import { positionOf, TimeLeft } from './time-left.ts';
 
 /** A terminal line is rewritten this often; wall ms. */
 const TERMINAL_MS = 100;
@@ -24,12 +24,6 @@ const TERMINAL_MS = 100;
 const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 45_000 };
 /** The result has the whole sentence of a violation, and the page every further one. */
 const VIOLATION_CHARS = 120;
-
-/**
- * The final checks of a simulation read its table about this many times as long as its setup took
- * to load and verify it. Measured on ledgers with an age of hours.
- */
-const FINAL_CHECKS_PER_SETUP = 3;
 
 /** Shows the progress of a run: one rewritten line on a terminal, plain lines elsewhere. */
 export interface Progress {
@@ -72,9 +66,7 @@ export function progressOn(
   let printed = 0;
   let replay: { readonly untilUs: number; readonly fromMs: number; shownMs: number } | undefined;
   let shownMs = beganMs;
-  /** When the safety phase was first seen, and where it was then. */
-  let first: { readonly ms: number; readonly nowUs: number } | undefined;
-  let finalFromMs: number | undefined;
+  const estimate = new TimeLeft(beganMs, wallLimitMs);
   return {
     update(state) {
       for (const violation of state.violations.slice(printed)) {
@@ -82,19 +74,11 @@ export function progressOn(
         printed++;
       }
       const ms = now();
-      if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
-      if (state.phase === 'liveness') finalFromMs ??= ms;
+      estimate.observe(state, ms);
       if (ms - shownMs < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
       shownMs = ms;
-      const rates = {
-        meanSpeed: first === undefined ? 0 : (state.nowUs - first.nowUs) / 1e3 / (ms - first.ms),
-        wallLeftMs: wallLimitMs - (ms - (first?.ms ?? ms)),
-        finalChecksMs:
-          state.events === 0 ? 0 : FINAL_CHECKS_PER_SETUP * ((first?.ms ?? ms) - beganMs),
-        inFinalChecksMs: finalFromMs === undefined ? undefined : ms - finalFromMs,
-      };
       const isInvalid = state.violations.length > 0 && !hasBase;
-      const parts = partsOfRun(activityOf(state), isInvalid, timeLeft(state, rates));
+      const parts = partsOfRun(activityOf(state), isInvalid, estimate.describe(state, ms));
       stream.write(progressLine(parts, stream));
     },
     replaying(nowUs, untilUs) {
@@ -115,17 +99,6 @@ export function progressOn(
       if (isTerminal) stream.write(ERASE_LINE);
     },
   };
-}
-
-interface Rates {
-  /** Virtual seconds per wall second since the faults began; 0 if that is not known. */
-  readonly meanSpeed: number;
-  /** Until the wall time limit; infinite without one. */
-  readonly wallLeftMs: number;
-  /** The estimated wall time of the final checks; 0 on real servers, which decide that. */
-  readonly finalChecksMs: number;
-  /** How long they have run; undefined before them. */
-  readonly inFinalChecksMs: number | undefined;
 }
 
 /** What a run is doing. A worker sends it to its soak. */
@@ -168,40 +141,6 @@ export function partsOfRun(
     ...partsOfWork(run),
     run.faults,
   ];
-}
-
-/** Wall time until the verdict, as far as it can be estimated. */
-function timeLeft(state: RunState, rates: Rates): string[] {
-  const { meanSpeed, wallLeftMs, finalChecksMs, inFinalChecksMs } = rates;
-  if (inFinalChecksMs !== undefined) {
-    const leftMs = finalChecksMs - inFinalChecksMs;
-    return leftMs > 0
-      ? [`about ${span(1000 * leftMs)} left`]
-      : [`${span(1000 * inFinalChecksMs)} so far`];
-  }
-  const { nowUs, safety } = state;
-  if (safety === undefined || nowUs >= safety.untilUs) return [];
-  const isKnown = meanSpeed > 0 && !hasNoEnd(state);
-  const byRunTimeUs = isKnown ? (safety.untilUs - nowUs) / meanSpeed : Number.POSITIVE_INFINITY;
-  const loadUs = Math.max(0, Math.min(byRunTimeUs, wallLeftMs * 1000));
-  if (!Number.isFinite(loadUs) || loadUs === 0) return [];
-  return [
-    state.events === 0
-      ? `${span(loadUs)} of load left`
-      : `${span(loadUs + 1000 * finalChecksMs)} left`,
-  ];
-}
-
-function hasNoEnd({ safety }: RunState): boolean {
-  return safety !== undefined && safety.untilUs - safety.fromUs >= OPEN_ENDED_US;
-}
-
-function positionOf(state: RunState): string {
-  const { nowUs, safety, phase } = state;
-  if (safety === undefined) return 'loading';
-  if (phase !== 'safety' || nowUs >= safety.untilUs) return 'final checks';
-  if (hasNoEnd(state)) return clock(nowUs);
-  return `${Math.floor((100 * (nowUs - safety.fromUs)) / (safety.untilUs - safety.fromUs))} %`;
 }
 
 /** `lost data at 0:01:11.720: …`. */

@@ -23,6 +23,8 @@ export interface NodeRunRequest extends ExplainRequest, RunPlacement {
   readonly options: RunOptions;
   /** Rewrites the report every few seconds while the run goes on, not only after a violation. */
   readonly isLive?: boolean;
+  /** The user's flags that are no settings, for the command that continues a stopped ledger. */
+  readonly keptFlags?: string;
   /** Writes no report if the run is valid, for a caller that then deletes the folder. */
   readonly discardsValid?: boolean;
   /** Called once the verdict is on disk, before the report is rendered. */
@@ -68,11 +70,12 @@ export class RunWriter {
   /** Saves the plan, and keeps the report up to date while the phases run. */
   begin({ input, options, saveSetup }: OpenRun): void {
     const { folder, observer } = this;
-    const { isLive = false, isBrief, progress } = this.request;
+    const { isLive = false, isBrief, progress, wallLimitMs } = this.request;
     this.input = input;
     this.setOptions(options);
     const reportOf = (result: PhasesResult): Promise<RunReport> => this.reportOf(result);
-    if (!isBrief) observer.liveReport = new LiveReport(folder, reportOf, progress.say, isLive);
+    if (!isBrief)
+      observer.liveReport = new LiveReport(folder, reportOf, progress.say, isLive, wallLimitMs);
     observer.onEarlyEnd = (end) => this.setOptions(stoppedAt(this.options, end));
     folder.write(FILES.plan, writePlan(input.plan));
     saveSetup?.();
@@ -170,6 +173,7 @@ export class RunWriter {
       wallSeconds: (performance.now() - this.startedMs) / 1000,
       peakMemoryBytes: observer.peakMemoryBytes(),
       find: (indices) => observer.history.find(indices),
+      keptFlags: this.request.keptFlags,
       paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
     });
   }

@@ -14,7 +14,7 @@ interface RunningNoteProps extends Running {
 }
 
 /** Marks a page whose run or soak has not ended, and reloads it until the reader pauses that. */
-export function RunningNote({ what, updatedAt }: RunningNoteProps): JSX.Element {
+export function RunningNote({ what, updatedAt, progress }: RunningNoteProps): JSX.Element {
   const [isPaused, setPaused] = useState(false);
   useEffect(() => (isPaused ? undefined : reloadWhenIdle()), [isPaused]);
   // The age is measured once, because a paused page knows nothing about later updates.
@@ -24,7 +24,8 @@ export function RunningNote({ what, updatedAt }: RunningNoteProps): JSX.Element 
   const text = isStale
     ? `This ${what} has not been updated since ${updated.toLocaleString()}. Its process was ` +
       'probably killed or suspended, or this page is a copy. The results are incomplete.'
-    : `This ${what} is in progress. Results as of ${updated.toLocaleTimeString()}; ` +
+    : `This ${what} is in progress${progress ? `: ${progress}` : ''}. ` +
+      `Results as of ${updated.toLocaleTimeString()}; ` +
       (isPaused ? 'reloading is paused.' : `the page reloads every ${RELOAD_MS / 1000} s.`);
   return (
     <div id="running" class={isStale ? 'running-note stale' : 'running-note'}>
