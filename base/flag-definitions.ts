@@ -48,6 +48,7 @@ export type FlagDefinition =
   | ['expect-fixed', 'switch', 'replay']
   | ['expected-findings', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'quota']
+  | ['failure', 'text', 'shrink']
   | ['folder', 'text', 'soak' | 'soak merge']
   | ['follower-read', 'text', 'run' | 'soak' | 'soak merge' | 'plan' | 'preflight'
       | 'serve']

@@ -124,7 +124,7 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
   },
   shrink: {
     summary: 'find the smallest run with the same failure',
-    common: ['budget', 'jobs', 'out', 'json'],
+    common: ['failure', 'budget', 'jobs', 'out', 'json'],
     examples: ['shrink', 'shrink 20261121T070000Z-7 --budget 5m'],
     notes: [RUN_ARGUMENT],
   },

@@ -81,6 +81,20 @@ test('the reduced run fails, with exactly the faults that it needs', async () =>
   );
 });
 
+test('a failure that needs no fault loses them all, and most clients, in the first trial', async () => {
+  const need: Need = { faults: [], clients: 2, accounts: 2, tikv: 3 };
+  // Only the final read has shown it.
+  const start: FailingRun = { options: largeRun(), operations: 10_000 };
+  let trials = 0;
+  const firstFailing: FirstFailing = async (candidates) => {
+    trials++;
+    return candidates[0] && sighting(candidates[0], need);
+  };
+  const { options } = await reduce(start, firstFailing, () => trials === 1);
+  expect([options.plan.faults, sizeOf(options, 'concurrency')]).toEqual([[], 2]);
+  expect(options.runTimeUs).toBe(SECOND_US);
+});
+
 test('a run that never fails again is unchanged', async () => {
   const start: FailingRun = { options: largeRun(), operations: 1 };
   expect(await reduce(start, async () => undefined)).toBe(start);

@@ -13,10 +13,11 @@ import { rowLines } from '../../reports/text/row-lines.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
 import { DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
-import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
+import { parseFlag, parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
+import type { Scalar } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
@@ -32,13 +33,21 @@ const BUDGET_MIN_MS = 2000;
 /** After a budget without a result, the advice is so many times as much. */
 const LONGER_BUDGET = 4;
 
+const FAILURE_NUMBER: Scalar<number> = {
+  expected: "the number of a failure in the run's result, such as 2",
+  parse: (text) => (/^[1-9]\d{0,3}$/.test(text) ? Number(text) : undefined),
+};
+
 /** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
 export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags): Promise<number> {
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
   const jobs = parseJobs(flags) ?? availableParallelism();
+  const failure = parseFlag('failure', FAILURE_NUMBER, flags.failure);
   const saved = await savedFindings(run, flags);
   if (saved && flags.keep)
     throw new UsageError('--keep takes only a simulated run: leave out this flag');
+  if (saved && failure !== undefined)
+    throw new UsageError("--failure is for simulated runs: name the finding's folder instead");
   if (saved) return (await loadExtension('serverFindings')).shrinkFindings(saved, flags, budgetMs);
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
@@ -50,6 +59,7 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   const { stop } = work;
   const report = await shrink({
     folder,
+    failure,
     budgetMs,
     jobs,
     stop,
@@ -132,16 +142,16 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
   );
 }
 
-/** The shrunk run is a saved run too. Without one, only more time helps. */
+/** The shrunk run is a saved run too, but its failures have other numbers. */
 function howToContinue(
-  { ending, run, report, wallSeconds }: ShrinkReport,
+  { ending, run, report, wallSeconds, failure }: ShrinkReport,
   look: TextOptions,
 ): string[] {
   if (ending === 'complete') return [];
   const longer = { budget: `${Math.ceil((LONGER_BUDGET * wallSeconds) / 60)}m` };
   const command =
-    report === undefined
-      ? formatCommand('shrink', [run], longer)
+    report === undefined || failure !== undefined
+      ? formatCommand('shrink', [run], { ...(failure && { failure }), ...longer })
       : formatCommand('shrink', [dirname(join(run, report))]);
   return [commandLines('to continue', command, look)];
 }

@@ -6,7 +6,7 @@ import { jobsOption, withOut, withOutput } from '../flags/setting-options.ts';
 
 export type ShrinkFlags = OutputFlags &
   OutFlags &
-  Texts<'budget' | 'jobs'> & { readonly keep?: true };
+  Texts<'budget' | 'jobs' | 'failure'> & { readonly keep?: true };
 
 const MINUTE_MS = 60_000;
 /** Trials as long as the saved run for which the default budget has room. */
@@ -29,6 +29,7 @@ export function defaultBudgetMs(trialMs: number): number {
 export function withShrinkOptions(command: Command): Command {
   return withOutput(withOut(command))
     .description('find the smallest run that fails in the same way as a saved one')
+    .option('--failure <number>', "the failure with this number in the run's result (default: 1)")
     .option(
       '--budget <duration>',
       `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m to ${defaultBudgetMs(ROUND_TRIALS.mostMs) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure, and longer on a busy machine; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,

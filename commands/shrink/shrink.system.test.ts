@@ -4,10 +4,15 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { runsIn } from '../../runner/store/run-folder.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
+import { Trials } from './trials.ts';
 
 /** Generous, for a busy machine. */
 const TIMEOUT_MS = 240_000;
@@ -81,6 +86,55 @@ test(
     const refused = await wavetankIn(home, 'shrink', 'last', '--no-config');
     expect(refused.stderr).toMatch(/: the run ended valid: there is no failure to shrink$/);
     expect(refused.exitCode).toBe(2);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'any failure of a run is chosen by its number in the result',
+  async () => {
+    const project = temporaryFolder();
+    const old = ['--tidb-version=v5.5.0-nightly', '--quota-probe=on', '--nemesis=none'];
+    const small = ['--preset=hot', '--accounts=5', '--concurrency=4', '--seed=1', '--run-time=4s'];
+    const defect = '--bug=txn.lockRecordDropped';
+    const { stdout } = await wavetankIn(project, 'run', 'ledger', ...old, ...small, defect);
+    expect(stdout).toMatch(/^1\) a crash or panic .*^2\) a broken internal rule /ms);
+    const shrink = (...more: string[]) =>
+      execa(process.execPath, [PROGRAM, 'shrink', '--jobs=1', '--json', ...more], {
+        cwd: project,
+        reject: false,
+      });
+    const report = JSON.parse((await shrink('--failure=2')).stdout) as ShrinkReport;
+    expect(report).toMatchObject({ failure: 2, check: 'cluster.invariants', harm: 'broken rule' });
+    expect(report.after.operations).toBeLessThan(report.before.operations);
+    const refused = await shrink('--failure=3');
+    expect([refused.exitCode, refused.stderr]).toEqual([
+      2,
+      expect.stringContaining('has 2 failures'),
+    ]);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a shrunk run that the budget cuts short leaves no half-written page',
+  async () => {
+    const out = join(home, 'cut');
+    const settings = { bugs: ['txn.pointGetSkipsLock'], runTimeUs: 3600 * SECOND_US };
+    const options = { ...resolveOptions('bank', settings, () => '1'), plan: { faults: [] } };
+    const trials = new Trials({
+      program: { file: process.execPath, before: [PROGRAM] },
+      jobs: 1,
+      failedCheck: { check: 'bank.total', rule: '' },
+      timeoutMs: TIMEOUT_MS,
+    });
+    const budget = new AbortController();
+    const saving = trials.save(options, out, budget.signal);
+    const hasPage = (): boolean => runsIn(out).some((run) => existsSync(join(run, 'report.html')));
+    await expect.poll(hasPage, { timeout: TIMEOUT_MS, interval: 100 }).toBe(true);
+    budget.abort();
+    expect([await saving, runsIn(out)]).toEqual([undefined, []]);
+    await trials.close();
   },
   TIMEOUT_MS,
 );

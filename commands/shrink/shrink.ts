@@ -1,11 +1,12 @@
 import { relative } from 'node:path';
+import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { actingTimes } from '../../reports/wording/plan-outcome.ts';
 import { pageOf, render } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
-import { headlineCheck, withAnyHarm } from '../../runner/run/failed-check.ts';
+import { numberedChecks, withAnyHarm } from '../../runner/run/failed-check.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -45,7 +46,9 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  *                    └──────────────────────────────────┘                             a table
  * ```
  *
- * 1. The run is truncated just after the violation of its headline, so that later trials are short.
+ * 1. `large-cuts.ts` tries short runs without faults, and with few clients.
+ *    The run is then truncated just after the violation of its
+ *    failure, so that later trials are short.
  *    If that comes after more than ten virtual minutes, the last round of faults is tried alone
  *    first (`around-violation.ts`), and for a quota check a lower quota.
  *    Then `fewer-faults.ts` removes the faults that have not acted, and large groups of others.
@@ -58,7 +61,8 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
  *    thresholds of the faults' parameters.
  *
- * Only a run with the same headline counts as failing: see `runner/run/failed-check.ts`.
+ * Only a run with the same headline counts as failing, unless a later failure was chosen: see
+ * `runner/run/failed-check.ts`.
  */
 
 /** Shares of the budget after which reduction ends, and after which the table is started. */
@@ -73,6 +77,8 @@ const MARGIN_MS = 1000;
 
 interface ShrinkRequest {
   readonly folder: RunFolder;
+  /** The number of the failure in the result of the run; absent: the first. */
+  readonly failure?: number | undefined;
   /** Wall time, in ms; absent: {@link defaultBudgetMs}. */
   readonly budgetMs?: number | undefined;
   /** Number of worker processes. */
@@ -100,14 +106,18 @@ export interface NotReproduced {
  * that did not fail, or that cannot be run again.
  */
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
-  const { folder, stop, smaller, warn } = request;
+  const { folder, stop, smaller, warn, failure = 1 } = request;
   const startedMs = performance.now();
-  const { start, failedCheck, wallSeconds, trialMs, traceChange } = await failureIn(folder);
+  const { start, failedCheck, wallSeconds, trialMs, traceChange } = await failureIn(
+    folder,
+    failure,
+  );
   const { budgetMs = defaultBudgetMs(trialMs) } = request;
   request.begin?.(budgetMs, trialMs);
   if (traceChange !== undefined) warn(describeTraceChange(traceChange));
   const timeoutMs = trialTimeoutMs(wallSeconds);
-  const trials = new Trials({ ...request, program: ownProgram(), failedCheck, timeoutMs });
+  const sought = { failedCheck, mayBeHidden: failure > 1 };
+  const trials = new Trials({ ...request, ...sought, program: ownProgram(), timeoutMs });
   const time = budgetMs - MARGIN_MS;
   const limits = new BudgetLimits(stop, () => stretchOf(request, trials));
   const reducing = limits.after(time * SHARE_OF_REDUCTION);
@@ -147,6 +157,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
       schema: 'wavetank.shrink/1',
       ...failedCheck,
       run: folder.path,
+      ...(failure > 1 && { failure }),
       ending,
       before: sizeOfRun(start),
       after: sizeOfRun(best),
@@ -216,14 +227,23 @@ interface SavedFailure {
 }
 
 /** Reads a saved run, and turns its nemeses into an explicit plan. */
-async function failureIn(folder: RunFolder): Promise<SavedFailure> {
+async function failureIn(folder: RunFolder, number: number): Promise<SavedFailure> {
   const stored = await readStoredRun(folder);
   const { options, summary, traceChange } = stored;
-  const headline = summary && headlineCheck(summary);
-  if (summary === undefined || headline === undefined) {
+  const failures = summary ? numberedChecks(summary) : [];
+  if (summary === undefined || failures[0] === undefined) {
     const ending = whyUnfinished(stored) ?? `the run ended ${stored.verdict}`;
     throw new UsageError(`${folder.path}: ${ending}: there is no failure to shrink`);
   }
+  if (number > failures.length) {
+    const has = counted(failures.length, 'failure');
+    throw new UsageError(
+      `--failure: ${folder.path} has ${has}: give a number up to ${failures.length}`,
+    );
+  }
+  const headline = failures[number - 1];
+  if (headline === undefined)
+    throw new UsageError(`--failure: only a replay shows failure ${number}: choose another one`);
   const { atUs: _, ...failedCheck } = traceChange === undefined ? headline : withAnyHarm(headline);
   const { ok, fail, info } = summary.operations;
   const loaded = await loadDefinitions(options);

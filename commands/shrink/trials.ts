@@ -1,14 +1,17 @@
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
+import { ifPossible } from '../../base/if-possible.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
-import { findHeadline } from '../../runner/run/failed-check.ts';
+import { findFailure, findHeadline } from '../../runner/run/failed-check.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import {
   type FailingRun,
   idleAmong,
   type PlannedOptions,
 } from '../../runner/shrink/failing-run.ts';
+import { removeRun } from '../../runner/store/remove-run.ts';
+import { RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { runInWorker } from '../../runner/worker/run-in-worker.ts';
 import type { WorkerTask } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
@@ -44,6 +47,8 @@ export interface TrialsRequest {
   readonly jobs: number;
   /** The failure to look for. */
   readonly failedCheck: FailedCheck;
+  /** Whether a candidate may also have a worse failure, as the saved run has. */
+  readonly mayBeHidden?: boolean;
   /** Wall time after which a candidate is abandoned; ms. */
   readonly timeoutMs: number;
   readonly watcher?: TrialWatcher;
@@ -112,7 +117,10 @@ export class Trials {
     return first?.run;
   }
 
-  /** Runs a candidate as `run` would, with a folder in `out`; undefined if it did not finish. */
+  /**
+   * Runs a candidate as `run` would, with a folder in `out`; undefined if it did not finish.
+   * Such a run is deleted, because its page would show checks that were never completed.
+   */
   async save(
     options: PlannedOptions,
     out: string,
@@ -120,8 +128,12 @@ export class Trials {
   ): Promise<RunSummary | undefined> {
     if (stop.aborted) return undefined;
     const limits = { timeoutMs: this.request.timeoutMs, graceMs: GRACE_MS, stop };
+    const earlier = runsIn(out);
     const end = await runInWorker(this.pool, options, out, limits);
-    return end.kind === 'verdict' ? end.summary : undefined;
+    const summary = end.kind === 'verdict' ? end.summary : undefined;
+    if (summary !== undefined && isFinished(summary)) return summary;
+    for (const run of runsIn(out)) if (!earlier.includes(run)) removeRun(run);
+    return undefined;
   }
 
   /** Stops the workers, and with them any trial that is still running. */
@@ -131,7 +143,7 @@ export class Trials {
 
   /** The run of a trial, if it has the failure. */
   failingRun(options: PlannedOptions, result: TrialAnswer): FailingRun | undefined {
-    const failure = findHeadline(this.request.failedCheck, result);
+    const failure = this.failureIn(result);
     if (failure === undefined) return undefined;
     const { operations, actedAtUs = [] } = result;
     const { atUs } = failure;
@@ -142,6 +154,11 @@ export class Trials {
       idleFaults,
       ...(atUs === undefined ? {} : { violationAtUs: atUs }),
     };
+  }
+
+  private failureIn(result: TrialAnswer): FailedCheck | undefined {
+    const { failedCheck, mayBeHidden } = this.request;
+    return (mayBeHidden ? findFailure : findHeadline)(failedCheck, result);
   }
 
   private async cached(
@@ -162,7 +179,7 @@ export class Trials {
     timeoutMs: number,
   ): Promise<TrialAnswer | undefined> {
     if (stop.aborted) return undefined;
-    const { watcher, failedCheck } = this.request;
+    const { watcher } = this.request;
     const reached = (part: number): void => watcher?.reached(task.trial, part);
     reached(0);
     const startedMs = performance.now();
@@ -172,7 +189,7 @@ export class Trials {
       this.spent.cpuMs += 1000 * answer.cpuSeconds;
       this.spent.wallMs += performance.now() - startedMs;
     }
-    const outcome = answer && (findHeadline(failedCheck, answer) ? 'fails' : 'passes');
+    const outcome = answer && (this.failureIn(answer) ? 'fails' : 'passes');
     watcher?.ended(task.trial, outcome ?? 'abandoned');
     return answer;
   }
@@ -189,4 +206,12 @@ export class Trials {
     this.count++;
     return end.answer;
   }
+}
+
+/** A worker that was stopped leaves the page of a running or an interrupted run. */
+function isFinished({ runDir, interrupted, endedEarly }: RunSummary): boolean {
+  const report = ifPossible(() => new RunFolder(runDir).readReport());
+  return (
+    report !== undefined && !report.running && !interrupted && endedEarly?.reason !== 'interrupt'
+  );
 }

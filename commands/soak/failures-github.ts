@@ -14,7 +14,7 @@ import type { FailureGroup, HarmSummary } from '../../reports/model/failure-grou
 import { abridged } from '../../reports/terminal/abridge.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
 import { FAILURES_NAMED } from '../../reports/text/layout.ts';
-import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { formatShrunkSize } from '../../reports/text/shrink-text.ts';
 import { describeLabel } from '../../reports/wording/base-answer.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
 import { FAILURES_SHOWN } from './soak-text.ts';
@@ -104,7 +104,7 @@ function causeBlocks(failure: FailureGroup): string[] {
 
 function commandBlocks({ command, smallest }: FailureGroup): string[] {
   if (smallest === undefined) return ['To repeat it:', shellBlock(command)];
-  const size = markdown(formatRunSize(smallest.after));
+  const size = markdown(formatShrunkSize(smallest));
   return [`To repeat it, shrunk to ${size}:`, shellBlock(smallest.command)];
 }
 

@@ -4,7 +4,7 @@ import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
-import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { formatShrunkSize } from '../../reports/text/shrink-text.ts';
 import { findRun } from '../../runner/soak/results-folder/find-run.ts';
 import { canReplay } from '../../runner/soak/summary/failure-links.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
@@ -29,7 +29,7 @@ export function repetitionOf(
   const [first = ''] = seeds;
   const { seed = first, runDir = seed === first ? group.runDir : '' } = harms[0] ?? {};
   if (smallest && seed === first)
-    return { command: smallest.command, remark: `shrunk to ${formatRunSize(smallest.after)}` };
+    return { command: smallest.command, remark: `shrunk to ${formatShrunkSize(smallest)}` };
   const replay = runDir && replayOf(report, seed, join(report.folder, runDir), defaultOut);
   if (replay) return { command: replay, remark: '' };
   return { command, remark: earlierSeeds ? describeEarlierSeeds(earlierSeeds) : '' };

@@ -22,7 +22,7 @@ import {
 } from '../../reports/text/layout.ts';
 import { rowLines } from '../../reports/text/row-lines.ts';
 import { scenarioTable } from '../../reports/text/scenario-table.ts';
-import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
+import { describeNoReturn, formatShrunkSize } from '../../reports/text/shrink-text.ts';
 import { acceptLines, WAVETANK_DEFECT } from '../../reports/wording/expected.ts';
 import { signed } from '../../reports/wording/wording.ts';
 import { adviceOf } from '../../runner/soak/summary/expected-findings.ts';
@@ -152,7 +152,7 @@ function detailsOf(group: FailureGroup, options: TextOptions): string[] {
     group.earlierSeeds && describeEarlierSeeds(group.earlierSeeds),
   ];
   const verbatim = [
-    smallest && `smallest, ${formatRunSize(smallest.after)}: ${smallest.command}`,
+    smallest && `smallest, ${formatShrunkSize(smallest)}: ${smallest.command}`,
     `seed ${first}${seeds}: ${command}`,
     report && `report: ${report}`,
   ];

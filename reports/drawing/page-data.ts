@@ -48,9 +48,10 @@ export interface RunFiles {
 /** The result of shrinking a run, with its contributions formatted for a table. */
 export interface ShrunkRun
   extends Pick<
-    ShrinkReport,
-    'before' | 'after' | 'contributions' | 'noReturn' | 'command' | 'quota' | 'report'
-  > {
+      ShrinkReport,
+      'failure' | 'before' | 'after' | 'contributions' | 'noReturn' | 'command' | 'quota' | 'report'
+    >,
+    Partial<Pick<ShrinkReport, 'ending'>> {
   readonly words: readonly ContributionRow[];
 }
 

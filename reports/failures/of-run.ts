@@ -13,6 +13,19 @@ export function failuresOfRun(violations: readonly Violation[]): ViolationGroup[
   );
 }
 
+/**
+ * The failures that the result of a run numbers. If it lists findings, those have no number, except
+ * for the worst failure.
+ */
+export function numberedFailures(
+  violations: readonly Violation[],
+  listsFindings: boolean,
+): ViolationGroup[] {
+  return failuresOfRun(violations.filter(({ harm }) => harm !== undefined)).filter(
+    ([{ finding }], at) => at === 0 || !listsFindings || !finding,
+  );
+}
+
 /** Also those of its expected violations. */
 export function harmsOfRun(violations: readonly Violation[]): HarmSummary[] {
   return harmsOf([...failuresOfRun(violations), violations.filter(({ isExpected }) => isExpected)]);

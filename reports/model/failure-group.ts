@@ -46,7 +46,8 @@ export interface FailureGroup extends FailureAdvice {
   /** HTML report of the first seed, if one was written. */
   readonly report?: string;
   /** The shrunk run of the first seed, if it was shrunk. */
-  readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'>;
+  readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'> &
+    Partial<Pick<ShrinkReport, 'ending'>>;
   /** Why the first seed could not be shrunk. */
   readonly notShrunk?: string;
 }

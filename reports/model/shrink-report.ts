@@ -20,6 +20,8 @@ export interface ShrinkReport extends Omit<FailedCheck, 'atUs'> {
   readonly schema: 'wavetank.shrink/1';
   /** Folder of the original run. */
   readonly run: string;
+  /** The number of the failure in the result of that run; absent for the first. */
+  readonly failure?: number;
   /** `complete`: no further reduction still fails. */
   readonly ending: 'complete' | 'time' | 'stopped';
   /** Size of the original run: `faults`, `clients`, `nodes`, `operations` and `seconds`. */

@@ -3,7 +3,7 @@ import { clockMs } from '../../base/virtual-time.ts';
 import { describeHarm } from '../../rules/harm.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { withSides } from '../drawing/bridges.ts';
-import { failuresOfRun } from '../failures/of-run.ts';
+import { numberedFailures } from '../failures/of-run.ts';
 import { worstOf } from '../failures/rank.ts';
 import { tell } from '../failures/tell.ts';
 import type { RunReport } from '../model/run-report.ts';
@@ -15,8 +15,7 @@ import type { FailureBlock } from './layout.ts';
 export function blocksOfRun(report: RunReport): FailureBlock[] {
   const { verdict, violations = [], findings = [] } = report.summary;
   if (verdict !== 'invalid') return [];
-  const [worst, ...others] = failuresOfRun(violations.filter(({ harm }) => harm !== undefined));
-  const further = others.filter(([{ finding }]) => findings.length === 0 || !finding);
+  const [worst, ...further] = numberedFailures(violations, findings.length > 0);
   return [
     leadingBlock(report, worst),
     ...further.map((one) => blockOf(worstOf(one), one[0].cause)),

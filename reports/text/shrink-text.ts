@@ -14,6 +14,19 @@ export function formatRunSize({ faults, clients, nodes, operations, seconds }: R
   ].join(', ');
 }
 
+/** The size of a shrunk run, and why it may not be the smallest. */
+export function formatShrunkSize({
+  after,
+  ending = 'complete',
+}: Pick<ShrinkReport, 'after'> & Partial<Pick<ShrinkReport, 'ending'>>): string {
+  const why = {
+    complete: '',
+    time: ' (shrinking ran out of time)',
+    stopped: ' (shrinking was interrupted)',
+  };
+  return formatRunSize(after) + why[ending];
+}
+
 /** When the failure of a shrunk run became inevitable; nothing if that is unknown. */
 export function describeNoReturn({
   after: { seconds },

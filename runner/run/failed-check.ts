@@ -1,6 +1,6 @@
 /** Two runs fail in the same way if the headline of one is a violation of the other. */
 import { type CheckResult, compose } from '../../checker/checker.ts';
-import { failuresOfRun } from '../../reports/failures/of-run.ts';
+import { failuresOfRun, numberedFailures } from '../../reports/failures/of-run.ts';
 import { worstFirst } from '../../reports/failures/rank.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
@@ -16,6 +16,13 @@ import { REPLAY, violationsOfRun } from '../signatures/violations.ts';
 export function headlineCheck(summary: RunSummary): FailedCheck | undefined {
   const { verdict, violations = [] } = summary;
   return verdict === 'invalid' ? failedChecksOf(violations, 0)[0] : undefined;
+}
+
+/** The failures that the result of a run numbers, from its headline on. */
+export function numberedChecks(summary: RunSummary): (FailedCheck | undefined)[] {
+  const { violations = [], findings = [] } = summary;
+  const [, ...further] = numberedFailures(violations, findings.length > 0);
+  return [headlineCheck(summary), ...further.map((failure) => failedChecksOf(failure, 0)[0])];
 }
 
 /**

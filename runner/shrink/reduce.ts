@@ -11,6 +11,7 @@ import { sizeFactorOf } from '../settings/production-sizes.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { aroundViolation } from './around-violation.ts';
 import type { FailingRun, FirstFailing, PlannedOptions, Reduction } from './failing-run.ts';
+import { largeCuts } from './large-cuts.ts';
 import {
   endSooner,
   FIRST_REDUCTIONS,
@@ -84,7 +85,7 @@ async function reduceFully(start: FailingRun, firstFailing: FirstFailing): Promi
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
   const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
-  const lowered = await lowerQuota(start, possible);
+  const lowered = await largeCuts(await lowerQuota(start, possible), possible);
   const near = await possible(aroundViolation(lowered));
   const shorter = await singleEpisode(near ?? lowered, withFewSeeds);
   const cut = await cutAtViolation(shorter, possible);

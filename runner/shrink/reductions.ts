@@ -140,7 +140,7 @@ function endedSoon({ options, violationAtUs }: FailingRun): PlannedOptions {
 }
 
 /** Two clients at a low and at a higher rate; then eight clients. */
-function smallLoads(options: PlannedOptions): Parameters<typeof withLoad>[1][] {
+export function smallLoads(options: PlannedOptions): Parameters<typeof withLoad>[1][] {
   const two = { concurrency: 2, accounts: 2, keyCount: 1 };
   const eight = { concurrency: 8, accounts: 10, keyCount: 2 };
   const loads = [two, two, eight];

@@ -4,7 +4,7 @@ import { describeHarm } from '../../../rules/harm.ts';
 import { describeAffected, evidenceOfHarm } from '../../failures/describe.ts';
 import { describeNovelty, NEW } from '../../failures/novelty.ts';
 import type { FailureGroup, HarmSummary, ShownFailure } from '../../model/failure-group.ts';
-import { formatRunSize } from '../../text/shrink-text.ts';
+import { formatShrunkSize } from '../../text/shrink-text.ts';
 import { formatDay } from '../../wording/dates.ts';
 import { asSentence, short } from '../../wording/wording.ts';
 import { Badge } from './badge.tsx';
@@ -47,7 +47,7 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
           <CopyableCommand command={shortCommand ?? command} purpose={`seed ${seed}`} />
           <p class="soft">
             {harms.length === 0 && <code>{check} </code>}
-            {smallest && `Shrunk to ${formatRunSize(smallest.after)}. `}
+            {smallest && `Shrunk to ${formatShrunkSize(smallest)}. `}
             {links[seed] ? (
               <a href={links[seed]}>Open the report of seed {seed}</a>
             ) : (

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { describeAllHarms } from '../../summary/run-title.ts';
 import { warningsOf } from '../../summary/run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../summary/standing.ts';
-import { formatRunSize } from '../../text/shrink-text.ts';
+import { formatShrunkSize } from '../../text/shrink-text.ts';
 import {
   hasMetKnownPanic,
   isKnownIssue,
@@ -45,7 +45,7 @@ export function Notes({ report, shrunk }: Run): JSX.Element {
       )}
       {shrunk?.report !== undefined && (
         <p id="shrunk">
-          It also fails with only {formatRunSize(shrunk.after)}. <ShrunkLink {...shrunk} />
+          It also fails with only {formatShrunkSize(shrunk)}. <ShrunkLink {...shrunk} />
         </p>
       )}
       {defects.length > 0 && <p class="soft">This run has a seeded defect: {defects}</p>}

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ShrunkRun } from '../../drawing/page-data.ts';
 import { shrunkLanes, shrunkTimelineEndUs } from '../../drawing/timeline-lanes.ts';
-import { explainShrunk, formatRunSize } from '../../text/shrink-text.ts';
+import { explainShrunk, formatRunSize, formatShrunkSize } from '../../text/shrink-text.ts';
 import { Timeline } from '../charts/timeline.tsx';
 import { Card } from '../parts/card.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
@@ -14,7 +14,7 @@ import { View } from '../time/view.ts';
 export function Smallest(shrunk: ShrunkRun): JSX.Element {
   // The shrunk run has its own time axis.
   const view = useMemo(() => new View({ fromUs: 0, toUs: shrunkTimelineEndUs(shrunk) }), []);
-  const { before, after, command, words } = shrunk;
+  const { before, failure, command, words } = shrunk;
   const columns: Columns<(typeof words)[number]> = [
     ['remaining', '', ({ part }) => part],
     ['without it', '', ({ without }) => without],
@@ -23,8 +23,9 @@ export function Smallest(shrunk: ShrunkRun): JSX.Element {
   return (
     <Card id="smallest" title="Smallest failure" hint={`of ${formatRunSize(before)}`}>
       <p>
-        It still fails with {formatRunSize(after)}.
-        {explainShrunk(shrunk).map((words) => ` ${words}`)} <ShrunkLink {...shrunk} />
+        {failure === undefined ? 'It still fails' : `Failure ${failure} still occurs`} with{' '}
+        {formatShrunkSize(shrunk)}.{explainShrunk(shrunk).map((words) => ` ${words}`)}{' '}
+        <ShrunkLink {...shrunk} />
       </p>
       <Timeline view={view} lanes={shrunkLanes(shrunk)} label="timeline of the smallest failure" />
       {words.length > 0 && <Table class="stack" columns={columns} rows={words} />}

@@ -3,12 +3,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { sum } from 'simple-statistics';
-import { quoted } from '../../../base/format-command.ts';
+import { formatCommand, quoted } from '../../../base/format-command.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { causeKeyOf } from '../../../reports/failures/cause-key.ts';
 import { groupFailures } from '../../../reports/failures/group.ts';
 import type { KnownFailures } from '../../../reports/failures/novelty.ts';
+import { numberedFailures } from '../../../reports/failures/of-run.ts';
 import { harmsOf, worstFailureFirst, worstFirst, worstOf } from '../../../reports/failures/rank.ts';
 import type { FailureGroup, HarmSummary } from '../../../reports/model/failure-group.ts';
 import type { FailureAdvice } from '../../../reports/model/run-summary.ts';
@@ -23,8 +24,9 @@ import { readShrinkReport, shrunkPaths } from '../../store/shrunk-files.ts';
 import { compareSeeds, type SeedResult } from '../folder/seed-result.ts';
 import { betterExampleFirst, type ExampleSeeds, SEEDS_LISTED } from './example-seeds.ts';
 import { adviceOf } from './expected-findings.ts';
+import { canReplay } from './failure-links.ts';
 
-const FAILS_EARLIER = 'another failure decides the verdict of each of its runs';
+const IS_HIDDEN = 'a worse failure hides it in each of its runs';
 
 export interface FailureContext {
   /** The folder of the soak. */
@@ -151,7 +153,9 @@ function groupOf(
     ...(earlierSeeds && { earlierSeeds }),
     ...(also.size > 0 && { also: [...also] }),
     ...(runDir !== '' && existsSync(report) && { report }),
-    ...(isDeciding(example) ? smallestOf(join(path, runDir)) : { notShrunk: FAILS_EARLIER }),
+    ...(isDeciding(example)
+      ? smallestOf(join(path, runDir))
+      : { notShrunk: whyNotShrunk(example, join(path, runDir)) }),
   };
 }
 
@@ -202,12 +206,29 @@ function withPlanIn(runDir: string, command: string): string {
   return command.replace(/ '?--plan=.*(?= --no-config$)/, () => ` ${flag}`);
 }
 
+function whyNotShrunk({ run, violations: [own] }: FailedSeed, runDir: string): string {
+  const all = run.violations ?? [];
+  const numbered = numberedFailures(
+    all,
+    all.some(({ finding }) => finding),
+  );
+  const failure = numbered.findIndex((violations) => includes(violations, own)) + 1;
+  if (failure < 2 || run.runDir === '' || !canReplay(runDir)) return IS_HIDDEN;
+  return `${IS_HIDDEN}; to shrink it: ${formatCommand('shrink', [runDir], { failure })}`;
+}
+
 function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
   const shrunk = ifPossible(() => readShrinkReport(runDir));
-  if (shrunk === undefined) return {};
-  const { after, contributions, noReturn } = shrunk;
+  if (shrunk === undefined || shrunk.failure !== undefined) return {};
+  const { after, contributions, noReturn, ending } = shrunk;
   const { command } = shrunkPaths(runDir, shrunk.replayed);
   return {
-    smallest: { after, command, contributions, ...(noReturn === undefined ? {} : { noReturn }) },
+    smallest: {
+      after,
+      command,
+      contributions,
+      ending,
+      ...(noReturn === undefined ? {} : { noReturn }),
+    },
   };
 }
