@@ -10,6 +10,7 @@ import { type ContractFinding, harmOfFinding } from '../../../checker/contract/f
 import { withKnownDefect } from '../../../checker/contract/known-defects.ts';
 import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import type { ComparedBuilds } from '../../../reports/model/base-comparison.ts';
+import type { MarkedDiff } from '../../../reports/model/change-coverage.ts';
 import { oneLine } from '../../../reports/terminal/terminal.ts';
 import {
   type ComparisonFacts,
@@ -25,6 +26,7 @@ import type { CompareRequest, CompareWithBase } from '../../../runner/run/open-r
 import { isCutOff } from '../../../runner/run/time-limit.ts';
 import { entryOf } from '../../../runner/signatures/entry.ts';
 import { coverageOfChange } from '../change/change-coverage.ts';
+import { changeBetween } from '../change/checkout.ts';
 import type { CoverageFolder } from '../process/coverage-folder.ts';
 import { Announcer } from './announcer.ts';
 import { type LabelledFinding, labelByScripts, type ScriptWork } from './by-script.ts';
@@ -38,6 +40,7 @@ import { repeatRun, violationsIn } from './repeat-run.ts';
 import { explains, type NeedsOf } from './same-defect.ts';
 import type { SampledStatement, SearchSamples } from './samples.ts';
 import { type Sides, usingPairs } from './sides.ts';
+import { withStackEvidence } from './stack-in-change.ts';
 
 /**
  * The comparison takes as long as the workload. It looks for degradations until the rest of that
@@ -73,6 +76,7 @@ class Comparison {
   private compared: readonly SampledStatement[] = [];
   private coveredLaunches = 0;
   private covered: CoverageFacts = {};
+  private change: readonly MarkedDiff[] | undefined = undefined;
   /** The labels so far of what is not decided, which stand if the time ends. */
   private readonly open = new Map<string, Label>();
   private readonly announcer = new Announcer(
@@ -267,14 +271,22 @@ class Comparison {
     else this.setLabel(finding.name, undefined, label);
   }
 
+  /** Empty outside a checkout that has the commits of both builds. */
+  private get diff(): readonly MarkedDiff[] {
+    const { builds } = this.input;
+    this.change ??= (!builds.isIdentical && changeBetween(builds)?.diff) || [];
+    return this.change;
+  }
+
   private setLabel(entry: string, violation: Violation | undefined, given: Label): void {
     const finding = this.findings.get(entry);
     const name = finding?.signature ?? violation?.signature;
     const isDamage = harmsData(violation?.harm) || (finding !== undefined && damagesData(finding));
+    const shown = finding ? withStackEvidence(given, finding, () => this.diff) : given;
     const label =
-      given.name === 'unconfirmed' && isDamage && !given.fails
-        ? { ...given, fails: true, reason: `${given.reason}; it fails because it damaged data` }
-        : given;
+      shown.name === 'unconfirmed' && isDamage && !shown.fails
+        ? { ...shown, fails: true, reason: `${shown.reason}; it fails because it damaged data` }
+        : shown;
     this.labels.set(entry, label);
     this.announcer.announce(oneLine(`${name} (${describeLabel(label)})`));
   }

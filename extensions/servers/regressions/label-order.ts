@@ -29,6 +29,6 @@ export function rankOf(script: ContractFinding, isOwn: boolean, samples: SearchS
   const reach = samples.reachOf(script);
   const isKnown = withKnownDefect(script).knownDefect !== undefined;
   if (!isKnown && reach !== 'none') return isOwn ? 0 : 1;
-  if (isOwn) return 2;
-  return reach === 'rare' ? 3 : 4;
+  if (!isKnown && isOwn) return 2;
+  return isKnown && (isOwn || reach === 'rare') ? 3 : 4;
 }

@@ -7,12 +7,15 @@ import { groupByDefect, type NeedsOf } from './same-defect.ts';
 
 type Labelled = Pick<Labels, 'findings' | 'labels'>;
 
+/** Fewer statements may all run a line by chance, or for the sake of another operator. */
+const LEAST_STATEMENTS = 3;
+
 /** A change often makes an old defect of TiDB more likely too, which must not hide what is new. */
 function isKnown(finding: ContractFinding): number {
   return Number(withKnownDefect(finding).knownDefect !== undefined);
 }
 
-/** The worst regression of each defect stands for its others, and names its rarest changed line. */
+/** The worst regression of each defect stands for its others, and names the changed line that it needs. */
 export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labelled {
   const findings = new Map(given.findings.map((finding) => [finding.name, finding]));
   const labels = new Map(given.labels);
@@ -22,9 +25,9 @@ export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labe
   };
   const regressions = given.findings.filter(({ name }) => labels.get(name)?.name === 'regression');
   for (const group of groupByDefect(regressions, needsOf)) {
-    const { rarestLine, isRare } = needsOf(group[0]);
+    const { rarestLine, isRare, statements } = needsOf(group[0]);
     const [worst, ...others] = group.sort((a, b) => isKnown(a) - isKnown(b) || worstFirst(a, b));
-    if (isRare) extend(worst, `it runs ${rarestLine}`);
+    if (isRare && statements >= LEAST_STATEMENTS) extend(worst, `it runs ${rarestLine}`);
     if (others.length === 0) continue;
     for (const other of others) extend(other, `part of ${worst.signature}`, { partOf: worst.name });
     findings.set(worst.name, {

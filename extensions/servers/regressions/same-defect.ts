@@ -1,6 +1,7 @@
 /**
- * One defect shows in many statements, beside other operators and as several symptoms. Findings
- * belong together if they need the same changed lines, or the same operator.
+ * One defect shows in many statements, and beside other operators. Two findings for one defect are
+ * a nuisance, but one finding for two defects hides a bug. So findings are merged only if they have
+ * the same symptom, and need the same rare changed line or the same operator.
  */
 import { isDegradation } from '../../../checker/contract/degradation.ts';
 import { type ContractFinding, worstFirst } from '../../../checker/contract/finding.ts';
@@ -14,6 +15,8 @@ export interface Needs {
   /** Whether most executions did not run that line. */
   readonly isRare: boolean;
   readonly operators: readonly string[];
+  /** The number of different statements among those executions. */
+  readonly statements: number;
 }
 
 export type NeedsOf = (finding: ContractFinding) => Needs;
@@ -24,26 +27,24 @@ export function explains(
   other: ContractFinding,
   needsOf: NeedsOf,
 ): boolean {
+  if (symptomOf(first) !== symptomOf(other)) return false;
   const [own, its] = [needsOf(first), needsOf(other)];
   const hasLine = ({ lines }: Needs, { rarestLine = '' }: Needs) => lines.includes(rarestLine);
-  const isAlike = symptomOf(first) === symptomOf(other);
   // A line that most statements run is no evidence by itself, because every defect has it.
-  if (hasLine(its, own) && hasLine(own, its) && (own.isRare || isAlike)) return true;
+  if (own.isRare || its.isRare) return own.isRare && hasLine(its, own) && hasLine(own, its);
   const [measured, itsMeasured] = [first, other].map(
     (one) => one.scenario?.onBase?.figure?.operator,
   );
   if (measured && itsMeasured && measured !== itsMeasured) return false;
-  if (hasLine(its, own) && own.isRare && isAlike) return true;
-  if (own.isRare && its.isRare && !hasLine(its, own) && !hasLine(own, its)) return false;
   const [operator = '', ...more] = own.operators;
-  const isShared = more.length === 0 && its.operators.includes(operator);
-  return isShared && (isAlike || its.operators.length === 1);
+  return more.length === 0 && its.operators.includes(operator);
 }
 
 /** A degradation has several kinds, of which its quota decides. */
 function symptomOf(finding: ContractFinding): string {
-  if (!isDegradation(finding)) return finding.kind;
-  return finding.scenario?.onBase?.escapes ? 'tracks less' : 'ends worse';
+  if (isDegradation(finding))
+    return finding.scenario?.onBase?.escapes ? 'tracks less' : 'ends worse';
+  return `${finding.rule} ${finding.kind} ${finding.parts.symptom}`;
 }
 
 /** Each group begins with the finding that explains the others: the one that needs the least. */

@@ -83,6 +83,7 @@ export class SearchSamples {
       rarestLine: this.lineCounts.rarest(lines),
       isRare: this.lineCounts.rarityOf(lines) > 0,
       operators: suspects.length === 1 ? suspects : operators,
+      statements: this.statementsWith(finding),
     };
   }
 
