@@ -23,6 +23,11 @@ import {
 const SECRET_NAME =
   /(?:pass(?:word|wd|phrase)|(?:^|[^a-z])(?:pass|pwd?)|secret|(?:access|api|auth|private|secret)_?(?:key|token))(?:_?(?:hash|digest|\d))?$/;
 
+/** A shorter number beside a secret is an option, such as the length of a hash. */
+const LEAST_DIGITS = 4;
+
+const OPERATORS = ['=', ':=', '!', '<', '>', 'in'];
+
 const TEXT_TYPE = /^(?:n?(?:var)?char(?:acter)?|(?:var)?binary|\w*(?:text|blob))$/;
 
 /** The functions that take a secret, and the position of that argument. */
@@ -103,15 +108,18 @@ export class SecretMasks {
     let result = '';
     let copied = 0;
     for (const token of tokens) {
-      if (!isString(token)) continue;
-      result += sql.slice(copied, token.start) + this.maskString(token, secret.has(token));
+      const isNumber = token.kind === 'literal' && token.source.length >= LEAST_DIGITS;
+      if (!isString(token) && !(isNumber && secret.has(token))) continue;
+      result += sql.slice(copied, token.start) + this.maskLiteral(token, secret.has(token));
       copied = token.end;
     }
     return result + sql.slice(copied);
   }
 
-  private maskString(token: Token, isSecret: boolean): string {
+  private maskLiteral(token: Token, isSecret: boolean): string {
     const { source } = token;
+    if (!isString(token))
+      return source.replace(/(?<=^0x)\w+|^\d+$/i, (digits) => this.maskOf(digits));
     if (isSecret) return `'${this.maskOf(contentOf(token))}'`;
     if (!MAY_EMBED.test(source)) return source;
     return EMBEDDED.reduce(
@@ -194,10 +202,11 @@ export class SecretMasks {
   }
 }
 
-/** The operand after a name and its `=`: a literal or a variable, or a call with its arguments. */
+/** What a name is assigned or compared with: a literal, a variable, a list, or a call's arguments. */
 function valueAfter(tokens: readonly Token[], name: number): Token[] {
-  if (!isSymbol(tokens[name + 1], '=') && !isSymbol(tokens[name + 1], ':=')) return [];
-  const at = name + 2;
+  let at = name + 1;
+  while (OPERATORS.includes(tokens[at]?.text ?? '') && tokens[at]?.kind !== 'quoted') at++;
+  if (at === name + 1) return [];
   const opening = [at, at + 1].find((index) => isSymbol(tokens[index], '('));
   if (opening !== undefined) return listAt(tokens, opening + 1).flat();
   // A word before a string is its character set.

@@ -1,6 +1,6 @@
 import { lexemesOf } from '../../base/sql-text/lexer.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { decoderFor } from '../../runner/settings/decode-text.ts';
+import { isWellEncoded } from '../../runner/settings/decode-text.ts';
 import { decodeAtMost, readBytes } from '../../runner/settings/read-text.ts';
 import { RefusedSql } from './guard/tokens.ts';
 import { QueryFile } from './query-file.ts';
@@ -43,13 +43,4 @@ async function standardInput(): Promise<Uint8Array> {
     if (length > MAX_FILE_BYTES) break;
   }
   return Buffer.concat(chunks);
-}
-
-function isWellEncoded(bytes: Uint8Array): boolean {
-  try {
-    decoderFor(bytes, { fatal: true }).decode(bytes);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -1,5 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
+import type { ScriptCounts } from '../../checker/contract/script-counts.ts';
 import { bisectCommands } from '../bug-report/bisect-commands.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
@@ -105,7 +106,9 @@ function gapsOf({ summary, contract }: RunReport): readonly string[] {
   const { notExamined = [], unreachedOperators = [] } = contract ?? {};
   if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
   // The plans of a script's statements are not read.
-  const whose = 'scripts' in (summary.counters ?? {}) ? ' of the search' : '';
+  const { scripts } = (summary.counters ?? {}) as { readonly scripts?: ScriptCounts };
+  if (scripts?.named) return notExamined;
+  const whose = scripts ? ' of the search' : '';
   return [
     ...notExamined,
     `operators that were in no plan${whose}: ${unreachedOperators.join(', ')}`,

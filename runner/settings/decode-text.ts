@@ -30,3 +30,12 @@ export function assertText(file: string, text: string): void {
     `${file} is binary, or UTF-16 without a byte order mark: save it as UTF-8 text`,
   );
 }
+
+export function isWellEncoded(bytes: Uint8Array): boolean {
+  try {
+    decoderFor(bytes, { fatal: true }).decode(bytes);
+    return true;
+  } catch {
+    return false;
+  }
+}

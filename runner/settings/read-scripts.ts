@@ -2,8 +2,9 @@ import { readdirSync, statSync } from 'node:fs';
 import { join, parse, relative, resolve, sep } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { parseScripts, type SqlScript } from '../../cases/memory/scripts/parse-script.ts';
+import { isWellEncoded } from './decode-text.ts';
 import { NONE } from './options.ts';
-import { readExactly } from './read-text.ts';
+import { decodeAtMost, readBytes } from './read-text.ts';
 
 const LIMITS = { fileBytes: 8 * 2 ** 20, allBytes: 64 * 2 ** 20, files: 10_000 };
 const MAX_NAME_CHARACTERS = 64;
@@ -21,7 +22,11 @@ export function readScripts(paths: readonly string[]): SqlScript[] {
     throw new UsageError(`--scripts: more than ${LIMITS.files} files: name a smaller folder`);
   let characters = 0;
   const sources = [...files.values()].map(({ file, path }) => {
-    const text = readExactly('--scripts', file, LIMITS.fileBytes).replaceAll(/\r\n?/g, '\n');
+    const bytes = readBytes('--scripts', file, LIMITS.fileBytes);
+    const text = decodeAtMost('--scripts', file, bytes, LIMITS.fileBytes).replaceAll(
+      /\r\n?/g,
+      '\n',
+    );
     characters += text.length;
     if (characters > LIMITS.allBytes)
       throw new UsageError(
@@ -31,6 +36,7 @@ export function readScripts(paths: readonly string[]): SqlScript[] {
       name: relative('', file).replaceAll(sep, '/'),
       database: databaseOf(file),
       text,
+      isDamaged: text.includes('\ufffd') && !isWellEncoded(bytes),
       foundIn: file === path ? undefined : path,
     };
   });

@@ -26,6 +26,7 @@ export const REASONS = {
   database: 'it uses a database of the server itself',
   program: 'TiDB has no triggers, routines or events',
   unclosed: 'a quote or a comment is not closed',
+  encoding: 'it is not valid UTF-8: convert the file, or dump it with --hex-blob',
   unknown: 'Wavetank does not run this kind of statement',
   command: "Wavetank does not run the client's commands",
   shell: 'it is a shell command',

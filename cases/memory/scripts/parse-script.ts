@@ -73,7 +73,7 @@ function stepOf(piece: ScriptPiece, masks: SecretMasks): ScriptStep {
   return { line, reason, ...(!mayFail && fillsTables(sql) && { fillsTables: true }) };
 }
 
-function piecesOf({ name, text }: SourceFile, files: number): ScriptPiece[] {
+function piecesOf({ name, text, isDamaged }: SourceFile, files: number): ScriptPiece[] {
   if (files > 1 && DOWN_FILE.test(name)) return [{ line: 1, sql: '', reason: REASONS.undoes }];
   /** Why the latest PREPARE of each name was left out. */
   const prepared = new Map<string, string | undefined>();
@@ -82,7 +82,8 @@ function piecesOf({ name, text }: SourceFile, files: number): ScriptPiece[] {
     .map((piece) => {
       const [verb, statement = ''] = headOf(piece.sql, 2).map((token) => token.text);
       const known = piece.reason ?? (verb === 'execute' ? prepared.get(statement) : undefined);
-      const reason = whyLeftOut(piece.sql, known);
+      const hasLostBytes = isDamaged === true && piece.sql.includes('\ufffd');
+      const reason = whyLeftOut(piece.sql, known) ?? (hasLostBytes ? REASONS.encoding : undefined);
       if (verb === 'prepare' && piece.reason === undefined) prepared.set(statement, reason);
       return { ...piece, reason };
     });

@@ -92,7 +92,10 @@ function inRunningOrder(scripts: readonly SqlScript[], choices: Choices): SqlScr
     .map(({ script }) => script);
 }
 
+/** A statement that is left out counts too, or the scripts with the least to run would come first. */
+const LEFT_OUT_LENGTH = 100;
+
 function lengthOf({ files }: SqlScript): number {
   const steps = files.flatMap((file) => file.steps);
-  return steps.reduce((sum, step) => sum + ('sql' in step ? step.sql.length : 0), 0);
+  return steps.reduce((sum, step) => sum + ('sql' in step ? step.sql.length : LEFT_OUT_LENGTH), 0);
 }

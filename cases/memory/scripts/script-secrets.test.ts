@@ -35,6 +35,7 @@ test.each([
   "SELECT '§' INTO @a; SET PASSWORD = @a;",
   "SET @a = '§'; PREPARE s FROM 'CREATE USER a IDENTIFIED BY ?'; EXECUTE s USING @a;",
   "SET @db_password := '§';",
+  "SELECT * FROM users WHERE password <> '§' AND pwd IN ('a', '§');",
   "SELECT PASSWORD('§'), AES_ENCRYPT(a, '§') FROM t;",
   "CREATE TABLE t (a INT) ENGINE=FEDERATED CONNECTION='mysql://a:§@db/d/t';",
   "CREATE SERVER s FOREIGN DATA WRAPPER mysql OPTIONS (PASSWORD '§');",
@@ -67,6 +68,11 @@ test.each([
   "write_file my.cnf;\nSELECT '§';\nEOF",
 ])('nothing that a run keeps has the secret of the directive %j', (text) => {
   expect(saved('a.test', text)).not.toContain(SECRET);
+});
+
+test('a password that is a number is replaced too', () => {
+  const text = 'SET @password = 987654; SELECT PASSWORD(0x9876), SHA2(a, 256) FROM t';
+  expect(saved('a.sql', text)).toMatch(/@password = 000001.*PASSWORD\(0x0002\), SHA2\(a, 256\)/);
 });
 
 test('equal secrets stay equal, different ones stay different, and other values stay as they are', () => {

@@ -5,6 +5,8 @@ export interface SourceFile {
   readonly database: string;
   /** Its lines end with a line feed alone. */
   readonly text: string;
+  /** Whether bytes that are not valid UTF-8 have become replacement characters. */
+  readonly isDamaged?: boolean;
   /** The folder in which it was found; absent if the user has named the file itself. */
   readonly foundIn?: string | undefined;
 }
