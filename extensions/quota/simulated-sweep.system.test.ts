@@ -1,7 +1,7 @@
 /** `wavetank quota` over `mysql://`, with a served cluster in the role of the user's server. */
 
 import { expect, test, vi } from 'vitest';
-import { GROUPS, quotaCommand, SETUP, SORT } from '../servers/testing/quota-command.ts';
+import { quotaCommand, SETUP, SORT } from '../servers/testing/quota-command.ts';
 
 const ENDLESS = 'SELECT COUNT(*) FROM visit a, visit b, visit c WHERE a.id + b.id > c.id';
 /** MD5(0), a value in the result. */
@@ -100,7 +100,8 @@ test('the seeded defect mem.cancelHangs violates quota.ends, and ends the sweep'
 
 test('a remedy is named only if every round completed with it', async () => {
   const { flags } = await server();
-  const { targets, executions } = await sweep(GROUPS, ...flags, '--rounds=1');
+  const sql = 'SELECT /*+ HASH_AGG() */ device, GROUP_CONCAT(device) FROM visit GROUP BY device';
+  const { targets, executions } = await sweep(sql, ...flags, '--rounds=1');
   const tried = executions.filter(({ remedy }) => remedy !== undefined);
   const failed = tried.filter(({ ending }) => ending === 'cancelled').map(({ remedy }) => remedy);
   expect(targets[0]?.remedies.map(({ setting }) => setting)).toEqual([

@@ -4,10 +4,10 @@ import { EXECUTION, type ExecutionRecord } from '../../../checker/contract/execu
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import { runBasicSearch } from '../../../testing/runs/basic-search.ts';
 
-const SHORT = { seed: '2', nemeses: [], runTimeUs: 8 * SECOND_US, transfersPerSecond: 5 };
+const SHORT = { nemeses: [], runTimeUs: 8 * SECOND_US, transfersPerSecond: 5 };
 
-async function searchWith(bug: string) {
-  const settings = { ...SHORT, bugs: [bug] };
+async function searchWith(bug: string, seed: string) {
+  const settings = { ...SHORT, seed, bugs: [bug] };
   const { result, ops } = await runBasicSearch(settings);
   const wrong = ops
     .flatMap(({ f, value }) => (f === EXECUTION ? [value as ExecutionRecord] : []))
@@ -19,15 +19,20 @@ async function searchWith(bug: string) {
   };
 }
 
-test('a sort that loses rows is blamed among several operators, and without its KILL', async () => {
-  const { nested, ruledOut, signatures } = await searchWith('mem.sortPartitionLost');
+test('a sort that loses rows is blamed among several operators', async () => {
+  const { nested, signatures } = await searchWith('mem.sortPartitionLost', '1');
   expect(nested.map(({ attribution }) => attribution?.operators)).toContainEqual(['Sort']);
+  expect(signatures).toEqual(['wrong result: missing rows in Sort']);
+});
+
+test('a KILL is no trigger if the sort loses rows without it too', async () => {
+  const { ruledOut, signatures } = await searchWith('mem.sortPartitionLost', '4');
   expect(ruledOut).toContain('KILL');
   expect(signatures).toEqual(['wrong result: missing rows in Sort']);
 });
 
 test('a function is no trigger if the aggregation loses rows without it too', async () => {
-  const { ruledOut, signatures } = await searchWith('mem.aggPartitionLost');
+  const { ruledOut, signatures } = await searchWith('mem.aggPartitionLost', '2');
   expect(ruledOut).toContain('BIT');
   expect(signatures).toEqual(['wrong result: missing rows in HashAgg']);
 });

@@ -1,3 +1,4 @@
+import type { Column } from '../../../shared/columns/column.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
 import { columnBytes, decodedChunkBytes, sumOf } from '../../memory/chunk-bytes.ts';
 import type { Tracker } from '../../memory/tracker.ts';
@@ -15,7 +16,9 @@ import { type Aggregate, typesWithSumCasts } from './aggregate.ts';
  */
 export class ArgumentProjection extends Projection {
   override readonly holds = ['projected-chunks'] as const;
-  /** The columns of a worker's two chunks: the arguments before their cast, and after it. */
+  /** Positions of the arguments that are plain columns, and so are in the input chunk too. */
+  private readonly copied: readonly number[];
+  /** The types of those columns, followed by the types of the output chunk. */
   private readonly heldTypes: readonly SqlType[];
 
   constructor(
@@ -25,7 +28,9 @@ export class ArgumentProjection extends Projection {
     aggregates: readonly Aggregate[],
   ) {
     super(child, items, info);
-    this.heldTypes = [...this.types, ...typesWithSumCasts(this.types, aggregates)];
+    this.copied = items.flatMap(({ column }, at) => (column === undefined ? [] : [at]));
+    const inputTypes = this.copied.map((at) => this.types[at] as SqlType);
+    this.heldTypes = [...inputTypes, ...typesWithSumCasts(this.types, aggregates)];
   }
 
   protected override start(ctx: StatementContext): Executor {
@@ -63,7 +68,8 @@ export class ArgumentProjection extends Projection {
   }
 
   private bytesOf({ costs }: StatementContext, { columns, length }: Chunk): number {
-    const both = { columns: [...columns, ...columns], length };
+    const input = this.copied.map((at) => columns[at] as Column);
+    const both = { columns: [...input, ...columns], length };
     return Math.ceil(decodedChunkBytes(both, this.heldTypes) * costs.bufferScale);
   }
 }
