@@ -3,6 +3,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -220,6 +221,14 @@ describe('report --prune', () => {
     for (const name of ['ledger.ndjson', 'junit.xml']) rmSync(join(store, 'soak/ledger-20', name));
     expect(await prune()).toMatchObject({ exitCode: 0, stdout: '' });
     expect(readdirSync(join(store, 'soak'))).toEqual(['all-20', 'ledger-10']);
+  });
+
+  test('deletes an attempt that a retry has set aside, but no soak that the user has renamed', async () => {
+    renameSync(soakOn(1, VALID), join(store, 'soak/ledger-1-attempt-1'));
+    renameSync(soakOn(2, VALID), join(store, 'soak/kept'));
+    beginNight(25);
+    await prune();
+    expect(readdirSync(join(store, 'soak'))).toEqual(['kept']);
   });
 
   test("deletes nothing that is not certainly Wavetank's", async () => {

@@ -1,7 +1,7 @@
 /** What Wavetank may delete from a results folder: only what it has certainly written itself. */
 
-import { basename } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { recordedNamesOf } from '../../store/claim/older-results.ts';
 import { isForeign } from '../../store/claim/own-files.ts';
 import { isReallyIn } from '../../store/claim/ownership.ts';
 import { FILES, hasRunName, RunFolder } from '../../store/run-folder.ts';
@@ -13,7 +13,7 @@ export function ownSoaks(out: string): SoakFolder[] {
   return SoakFolder.all(out)
     .filter((path) => isReallyIn(out, path))
     .flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? [])
-    .filter(({ path, record: { folder = basename(path) } }) => folder === basename(path))
+    .filter(({ path, record: { folder } }) => !folder || recordedNamesOf(path).includes(folder))
     .filter((soak) => !isForeign(soak.file(SOAK_FILES.record)))
     .filter((soak) => lockState(soak.file(SOAK_FILES.lock)) !== 'held');
 }

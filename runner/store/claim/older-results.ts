@@ -44,6 +44,12 @@ export function olderFilesIn(folder: string): string[] {
   ];
 }
 
+/** The names that the record in a folder may have, because a retry sets the earlier attempt aside. */
+export function recordedNamesOf(folder: string): string[] {
+  const name = basename(folder);
+  return [name, name.replace(/-attempt-\d+$/, '')];
+}
+
 function isRunFolder(folder: string): boolean {
   const isWhole = (): boolean =>
     ['plan.yaml', 'report.json', 'checkpoints.txt'].every((name) => existsSync(join(folder, name)));
@@ -75,7 +81,8 @@ function hasOwnRecord(
   if (field('schema') !== JSON.stringify(schema)) return false;
   const name = basename(folder);
   const recorded = field('folder');
-  if (recorded !== undefined) return recorded === JSON.stringify(name);
+  if (recorded !== undefined)
+    return recordedNamesOf(folder).some((one) => recorded === JSON.stringify(one));
   const time = field('startedAt')?.replace(/["\-:]|\.\d+/g, '');
   return (time !== undefined && name.startsWith(time)) || hasRest();
 }
