@@ -138,11 +138,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
       reduced === start ? await confirm(trials, start, failedCheck, explaining) : reduced;
     if ('failedCheck' in best) return best;
     const paths = writeShrunkRun(folder.path, best.options);
-    const saved =
-      best === start
-        ? undefined
-        : await trials.save(best.options, shrunkFolder(folder.path), explaining);
-    const page = saved?.verdict === 'invalid' && saved.report !== '' ? saved.report : undefined;
+    const page = best === start ? undefined : await savedPage(trials, best, folder, explaining);
     const quota = quotaChange(start, best);
     const noReturn = await pointOfNoReturn(best, failedCheck, (branch) =>
       trials.run(best.options, branching, branch),
@@ -178,6 +174,17 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     limits.cancel();
     await trials.close();
   }
+}
+
+/** Saves the shrunk run, and returns the path of its page if it has finished and failed. */
+async function savedPage(
+  trials: Trials,
+  { options }: FailingRun,
+  folder: RunFolder,
+  stop: AbortSignal,
+): Promise<string | undefined> {
+  const saved = await trials.save(options, shrunkFolder(folder.path), stop);
+  return saved?.verdict === 'invalid' && saved.report !== '' ? saved.report : undefined;
 }
 
 /** After a fix or an upgrade the failure may be gone, so a cheap run is first repeated as it is. */
