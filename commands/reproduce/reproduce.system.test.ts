@@ -44,7 +44,7 @@ const verifications = { ok: 3, failed: 1 };
 const schema = 'wavetank.run/1';
 const cause = given ?? 'cause of ' + verdict;
 const checks = [];
-const answer = { schema, verdict, cause, runDir, memory, verifications, checks, report: '' };
+const answer = { schema, verdict, cause, runDir, memory, verifications, checks, counters: {}, report: '' };
 process.send({ reached: 1 });
 process.send({ answer, residentBytes: 1000 });
 });
