@@ -3,7 +3,9 @@ import { formatCommand } from '../../base/format-command.ts';
 import { ALL_CASES } from '../../cases/index.ts';
 import { loadExtension } from '../../extensions.ts';
 import { describeScenarios } from '../../reports/wording/scenario-rows.ts';
+import { describeCost } from '../../runner/run/ledger-size.ts';
 import { warn } from '../../runner/run/warn.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { defaultJobs } from '../../runner/soak/execution/batches.ts';
 import { localSeeds, type SeedRunner } from '../../runner/soak/execution/run-seed.ts';
@@ -13,6 +15,7 @@ import {
   type SoakProgress,
   soakProgressOn,
 } from '../../runner/soak/execution/soak-progress.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { describeSeeds } from '../../runner/soak/folder/soak-seeds.ts';
 import { plansOf } from '../../runner/soak/scenarios/planned.ts';
 import { hasOtherGenerator } from '../../runner/soak/swarm.ts';
@@ -114,6 +117,14 @@ async function runnerOf(
   return openQueue(queue, folder.record, (text) => progress.say(text));
 }
 
+/** One line for each size that `rows` gives. Every seed pays it. */
+function costsOfTables(plans: readonly SoakPlan[]): Set<string> {
+  const sized = plans.filter(({ swarm }) => swarm.pins.rows !== undefined);
+  return new Set(
+    sized.flatMap((one) => describeCost(resolveOptions(one.case, one.swarm.pins, () => '1')) ?? []),
+  );
+}
+
 function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   const { folder, range, queue } = resolved;
   const { plan, versions: then } = folder.record;
@@ -126,6 +137,7 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   progress.say(`${subject}, ${describeSeeds(range)}, ${place}`);
   progress.say(`to watch: ${formatCommand('report', [folder.path])}`);
   if (resolved.repeat !== undefined) progress.say(`to repeat: ${resolved.repeat}`);
+  for (const cost of costsOfTables(plansOf(plan))) progress.say(cost);
   if (hasOtherGenerator(plan.swarm))
     progress.say("the remaining seeds use today's generator, not the soak's own");
   const { wavetank } = versions();

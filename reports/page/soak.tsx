@@ -5,6 +5,7 @@ import type { SoakPageData } from '../model/soak-page.ts';
 import { tileRows } from '../summary/result-tiles.ts';
 import { NO_VIOLATION } from '../summary/standing.ts';
 import { formatMinute } from '../wording/dates.ts';
+import { describeFailedVerifications } from '../wording/scenario-rows.ts';
 import { asSentence } from '../wording/wording.ts';
 import { Card } from './parts/card.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
@@ -57,7 +58,9 @@ function headlineWithoutHarm({ verdict, running, cases, scenarios = [] }: SoakPa
   if (open !== undefined) return `scenario ${open.name}: ${open.cause}`;
   if (verdict === 'unknown') return 'the soak has no verdict';
   const areAllValid = cases.every((one) => one.verdict === 'valid');
-  return areAllValid ? 'every seed passed' : `${NO_VIOLATION}, but not every seed has a verdict`;
+  if (!areAllValid) return `${NO_VIOLATION}, but not every seed has a verdict`;
+  const failed = describeFailedVerifications(scenarios);
+  return failed === undefined ? 'every seed passed' : `${NO_VIOLATION}, but ${failed}`;
 }
 
 function Summary(soak: SoakPageData): JSX.Element {

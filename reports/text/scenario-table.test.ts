@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { SizeEndings } from '../../checker/quota/size-counts.ts';
 import { scenarioBlock } from '../ci/scenario-block.ts';
 import type { ScenarioResult, ScenarioTotals } from '../model/scenario-result.ts';
+import { describeFailedVerifications } from '../wording/scenario-rows.ts';
 import { scenarioTable } from './scenario-table.ts';
 
 function totalsWith(endings: SizeEndings, requested: number): ScenarioTotals {
@@ -36,6 +37,7 @@ test('a matrix that has passed shows the combinations in which the verification 
     '    v8.5.0        spilled          1.2 GiB',
   ]);
   expect(linesOf(scenarios, 40).join(' ')).toMatch(/verification\s+panicked\s+2\s+of\s+3/);
+  expect(describeFailedVerifications(scenarios)).toContain('in 1 of 2 combinations');
   expect(scenarioBlock(scenarios)).toContain('| panicked 2 of 3 | 1.2 GiB |');
 });
 

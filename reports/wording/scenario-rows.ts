@@ -54,9 +54,22 @@ export function scenarioRows(
 }
 
 /** The user has given the rows of the table, or a matrix has passed although its query has not. */
-function comparesVerifications({ verification }: ScenarioResult): boolean {
-  const { requested = 0, endings: { cancelled = 0, panicked = 0 } = {} } = verification ?? {};
-  return requested + cancelled + panicked > 0;
+function comparesVerifications(scenario: ScenarioResult): boolean {
+  return Boolean(scenario.verification?.requested) || hasFailedVerification(scenario);
+}
+
+function hasFailedVerification({ verification }: ScenarioTotals): boolean {
+  return Boolean(verification?.endings.cancelled || verification?.endings.panicked);
+}
+
+/** Only for a soak of one matrix, which asks one question; undefined if the query always survived. */
+export function describeFailedVerifications(
+  scenarios: readonly ScenarioResult[],
+): string | undefined {
+  const all = scenarios.length === 1 ? (scenarios[0]?.combinations ?? []) : [];
+  const failed = all.filter(hasFailedVerification).length;
+  if (failed === 0 || all.length < 2) return undefined;
+  return `the verification ran out of memory in ${failed} of ${all.length} combinations`;
 }
 
 /** `memory.quota 4MB, memory.oom-action log`. */

@@ -1,8 +1,10 @@
 import { count } from '../../base/counted.ts';
 import { formatFlags } from '../../base/format-command.ts';
-import { formatRoughBytes, formatRows } from '../../base/full-size.ts';
+import { formatRoughBytes, formatRows, roughly } from '../../base/full-size.ts';
 import { formatSize } from '../../base/size.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
+import { span } from '../../base/virtual-time.ts';
 import { capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { formatDuration } from '../settings/duration.ts';
@@ -11,18 +13,21 @@ import { sizeFactorOf } from '../settings/production-sizes.ts';
 import { targetOf } from '../settings/target.ts';
 import { memoryForRun } from './resources.ts';
 
+/** The CPU time that a simulated row adds to a short run, on the machine of the benchmarks. */
+const SIMULATED_ROW_US = 30;
+
 /** What the table of `--rows` will cost; undefined without that setting. */
 export function describeCost(options: RunOptions): string | undefined {
   const { caseOverrides, scaleDenominator } = options;
   if (caseOverrides.rows === undefined) return undefined;
   const { isSimulated, rowBytes } = targetOf(options);
   const loaded = loadedRows(ledgerOptions(options));
-  const memory = `about ${formatRoughBytes(loaded * rowBytes)} of memory`;
+  const memory = formatRoughBytes(loaded * rowBytes);
   const rows = `${formatRows(loaded * scaleDenominator)} rows`;
-  if (!isSimulated) return `${rows} will be inserted, and checking them needs ${memory}`;
-  const model =
-    scaleDenominator > 1 ? ` are ${count(loaded)} at scale 1/${scaleDenominator}, which` : '';
-  return `${rows}${model} need ${memory}`;
+  if (!isSimulated) return `${rows} will be inserted, and checking them takes about ${memory}`;
+  const model = scaleDenominator > 1 ? ` are ${count(loaded)} at scale 1/${scaleDenominator}` : '';
+  const time = span(Math.max(SECOND_US, roughly(loaded * SIMULATED_ROW_US)));
+  return `${rows}${model}; loading and checking them takes about ${time} and ${memory}`;
 }
 
 /** Throws a `UsageError` for a ledger whose table the run could not hold. */

@@ -19,8 +19,11 @@ const ROWS_PER_ACCOUNT = 4;
 /** A table of this size is loaded, verified and checked within seconds. */
 const SIMULATED_ROWS = 50_000;
 
-/** Below this quota, the buffers of a statement that do not shrink with the scale would decide. */
-const LEAST_QUOTA_BYTES = 2 ** 20;
+/** What does not shrink with the scale, such as the smallest region, takes a tenth of this quota. */
+const LEAST_QUOTA_BYTES = 128 * 2 ** 10;
+
+/** An account keeps all its rows at any scale, so with fewer, one account would weigh too much. */
+const LEAST_ACCOUNTS = 500;
 
 /** The scale and the accounts that follow from `--rows`. Throws a `UsageError` for a conflict. */
 export function sizesOfRows(settings: Settings, target: RunTarget): Settings {
@@ -42,7 +45,7 @@ export function sizesOfRows(settings: Settings, target: RunTarget): Settings {
 /** The largest scale at which the table is cheap, unless the model would then be too coarse. */
 function scaleFor(rows: number, accounts: number, settings: Settings): number {
   const { memQuotaBytes = costsAtScale(1).memQuotaBytes } = settings;
-  const most = Math.min(memQuotaBytes / LEAST_QUOTA_BYTES, accounts / 2);
+  const most = Math.min(memQuotaBytes / LEAST_QUOTA_BYTES, accounts / LEAST_ACCOUNTS);
   let denominator = 1;
   while (rows / denominator > SIMULATED_ROWS && 2 * denominator <= most) denominator *= 2;
   return denominator;

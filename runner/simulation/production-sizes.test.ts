@@ -4,7 +4,7 @@ import { ledgerOptions } from '../../cases/index.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { runInMemory } from '../../testing/runs/run-in-memory.ts';
 import { drain } from '../run/drain.ts';
-import { rejectOversizedLedger } from '../run/ledger-size.ts';
+import { describeCost, rejectOversizedLedger } from '../run/ledger-size.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { scaledMemory } from '../settings/production-sizes.ts';
 import { replayCommand } from '../settings/replay-command.ts';
@@ -43,6 +43,16 @@ describe('--rows', () => {
       tmpStorageQuotaBytes: GIB / scaleDenominator,
       serverMemoryLimit: `${8192 / scaleDenominator}MB`,
     });
+  });
+
+  test('costs about the same for 5 and for 500 million rows, and says what', () => {
+    const loaded = [5e6, 50e6, 500e6].map((rows) =>
+      loadedRows(ledgerOptions(optionsWith({ rows }))),
+    );
+    expect(Math.max(...loaded)).toBeLessThan(2 * Math.min(...loaded));
+    expect(describeCost(optionsWith({ rows: 50e6 }))).toBe(
+      '50 million rows are 48,829 at scale 1/1024; loading and checking them takes about 1.5 s and 20 MiB',
+    );
   });
 
   test('is repeated by a command with the sizes that the user gave', () => {

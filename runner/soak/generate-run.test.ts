@@ -136,3 +136,17 @@ test.each([
     }
   },
 );
+
+test('with rows, no seed changes the table, the memory settings or the load', () => {
+  const pins = { rows: 50e6, preset: 'oom' } as const;
+  const plan = { ...LEDGER, swarm: { ...LEDGER.swarm, pins } };
+  for (const seed of SEEDS.slice(0, 100)) {
+    const { caseOverrides, memory, background, scaleDenominator } = optionsOfSeed(seed, plan);
+    const { txnMode: _, ...sizes } = caseOverrides;
+    expect({ sizes, memory, background, scaleDenominator }).toEqual({
+      sizes: { rows: 50e6, accounts: 12.5e6 },
+      memory: {},
+      scaleDenominator: 1024,
+    });
+  }
+});

@@ -102,9 +102,10 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
     ? withPins(generateLedger(stream, base, swarm), pins)
     : { ...base, ...generateFaults(stream, base, swarm) };
   // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
-  if (!isBuiltIn) return settings;
+  // A table in production keeps TiDB's delays, and the probe that its version has by default.
+  if (!isBuiltIn || pins.rows !== undefined) return settings;
   // The preset's own defaults decide whether its quota probe runs.
-  if (isLedger && (swarm.keepsPreset || pins.rows)) return completed(seed, name, settings);
+  if (isLedger && swarm.keepsPreset) return completed(seed, name, settings);
   const probes =
     mayBreach && (kind.capabilities?.probesQuota === true || stream('probe').chance(1, 2));
   return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings });

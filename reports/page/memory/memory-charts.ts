@@ -175,7 +175,7 @@ export function hasSpilledBelowQuota({
   return endings[0] === 'spilled' && memoryBytes !== undefined && memoryBytes < quotaBytes;
 }
 
-export const SOFT_LIMIT_NAME = 'soft limit: a HashAgg spills from 80 %';
+export const SOFT_LIMIT_NAME = 'soft limit: a HashAgg may spill from 80 %';
 
 function softLimitLine(quotas: readonly (number | null)[]): ChartLine {
   const values = quotas.map((quota) => quota && SOFT_LIMIT * quota);

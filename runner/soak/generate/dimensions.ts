@@ -32,7 +32,9 @@ export function withDimensions(
   const { pins, product = 'TiDB' } = swarm;
   const { runTimeUs = 0, profile, nemeses = [], readLock } = settings;
   // A long ledger is the model of issue 32624, which needs tipocket's table and transfers.
-  const isModel = capabilitiesOf(name).verifiesTransfers && runTimeUs > LONG_RUN_US;
+  // With `rows`, another table would change the answer to the user's question.
+  const isModel =
+    capabilitiesOf(name).verifiesTransfers && (runTimeUs > LONG_RUN_US || pins.rows !== undefined);
   if (!hasDimensions(name)) {
     // A soak of all cases may have it pinned.
     const others = nemeses.filter((each) => each !== SCHEMA_NEMESIS.name);
