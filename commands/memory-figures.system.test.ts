@@ -79,14 +79,14 @@ function expectTotals(
   expect(counters?.breaches).toMatchObject(breachesOf(all));
   expect(counters?.verification).toMatchObject(breachesOf(own));
   expect(text).toContain(`${total === 0 ? 'no' : total} quota breach`);
-  const { spilled = 0, cancelled = 0, panicked = 0 } = size?.endings ?? {};
-  expect({ spilled, cancelled, panicked }).toEqual({
+  const { spilled = 0, cancelled = 0, panicked = 0, killed = 0 } = size?.endings ?? {};
+  expect({ spilled, cancelled: cancelled + killed, panicked }).toEqual({
     spilled: times(own, 'spilled'),
     cancelled: times(own, 'cancelled') + times(own, 'killed'),
     panicked: times(own, 'panicked'),
   });
   expect(text.includes('The query that sums all balances')).toBe(
-    spilled + cancelled + panicked > 0,
+    spilled + cancelled + killed + panicked > 0,
   );
 }
 

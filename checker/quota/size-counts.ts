@@ -8,7 +8,8 @@ import { countNames } from '../counters.ts';
 import { type Histogram, histogramOf } from '../figures.ts';
 import { endingOfRecord, type PressureEnding, type PressureRecord } from './pressure-record.ts';
 
-export type SizeEnding = 'completed' | 'spilled' | 'cancelled' | 'panicked';
+/** `killed`: by the server's limit, below its own quota. */
+export type SizeEnding = 'completed' | 'spilled' | 'cancelled' | 'panicked' | 'killed';
 
 export type SizeEndings = Readonly<Partial<Record<SizeEnding, number>>>;
 
@@ -42,7 +43,7 @@ export type SizeCounters = {
   /** Runs, by the smallest and the largest table that they verified. */
   readonly fewestRows: Histogram;
   readonly mostRows: Histogram;
-  /** Only of runs whose table grew under one quota. A panic has the place of a cancellation. */
+  /** Only of runs whose table grew under one quota. Only its worst kind of failure has one. */
   readonly thresholds?: Readonly<Partial<Record<Exclude<SizeEnding, 'completed'>, Threshold>>>;
   readonly early?: Readonly<Partial<Record<SizeEnding, EarlyEndings>>>;
 };
@@ -67,11 +68,14 @@ const SIZE_ENDINGS: Readonly<Partial<Record<PressureEnding, SizeEnding>>> = {
   throttled: 'completed',
   spilled: 'spilled',
   cancelled: 'cancelled',
-  killed: 'cancelled',
+  killed: 'killed',
   panicked: 'panicked',
 };
 
-const SEVERITY = { completed: 0, spilled: 1, cancelled: 2, panicked: 2 } as const;
+const SEVERITY = { completed: 0, spilled: 1, cancelled: 2, panicked: 2, killed: 2 } as const;
+
+/** The worst first. */
+export const FAILURES = ['panicked', 'cancelled', 'killed'] as const;
 
 /** Fewer verifications with an ending do not show that it continues. */
 const LEAST_REPEATS = 3;
@@ -108,7 +112,7 @@ function countThresholds(
   all: readonly Verification[],
   facts: SizeFacts,
 ): Pick<SizeCounters, 'thresholds' | 'early'> {
-  const failure = all.some(({ ending }) => ending === 'panicked') ? 'panicked' : 'cancelled';
+  const failure = FAILURES.find((name) => all.some(({ ending }) => ending === name)) ?? 'cancelled';
   const failsFrom = splitOf(all, failure);
   // A query may go from memory straight to its cancellation.
   const spillsFrom = splitOf(all.slice(0, failsFrom), 'spilled');
@@ -121,7 +125,8 @@ function countThresholds(
     return start ? [[ending, { rows: rowsOf(start), atStart: Number(from === 0) }] as const] : [];
   });
   const early = starts.flatMap(([ending, from = failsFrom]) => {
-    const own = all.slice(0, from).filter((one) => SEVERITY[one.ending] === SEVERITY[ending]);
+    // A single kill says nothing about the size, because the search fills the heap on purpose.
+    const own = all.slice(0, from).filter((one) => one.ending === ending && ending !== 'killed');
     const [first] = own;
     if (first === undefined) return [];
     const faults = countNames(delayingFault(first, all, facts));

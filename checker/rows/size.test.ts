@@ -17,6 +17,7 @@ const OUTCOMES = {
   c: 'cancelled',
   p: 'panicked',
   i: 'interrupted',
+  k: 'cancelled',
 } as const;
 
 const KILL = { fault: 'kill', atUs: 0, untilUs: 1e9 * SECOND_US } as FaultRecord;
@@ -32,9 +33,9 @@ function sizesOf(letters: string, addedRows = 500, quotaBytes = MIB): SizeCounte
       isVerification: true,
       quotaBytes,
       peakBytes: outcome === 'completed' ? 0.44 * MIB : 1.17 * MIB,
-      breachUs: outcome === 'completed' ? undefined : fromUs,
+      breachUs: outcome === 'completed' || letter === 'k' ? undefined : fromUs,
       rows: 1000 + addedRows * i,
-      actions: [],
+      actions: letter === 'k' ? [{ atUs: fromUs, action: 'kill', reason: 'server limit' }] : [],
       hasSpilled: outcome === 'spilled',
       outcome,
     };
@@ -65,6 +66,12 @@ test.each([
       `${QUERY} spills from about 3 million rows ${FACTS}.`,
       'It panicked once, at about 6 million rows.',
     ],
+  ],
+  ['a single kill for the server', '.k..sssssscccc', [BOTH]],
+  [
+    'steady kills',
+    '....kkk',
+    [`${QUERY} is killed by the server's limit from about 3 million rows ${FACTS}.`],
   ],
   ['no spill', '....ppp', [`${QUERY} panics from about 3 million rows ${FACTS}.`]],
   [

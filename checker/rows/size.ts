@@ -5,6 +5,7 @@ import type { Histogram } from '../figures.ts';
 import { describeEndings, formatTimes } from '../quota/pressure-words.ts';
 import {
   countSizes,
+  FAILURES,
   LEAST_GROWTH,
   type SizeCounters,
   type SizeEnding,
@@ -15,15 +16,21 @@ import type { RunCheck } from './run-check.ts';
 
 const QUERY = 'The query that sums all balances';
 
-const PRESENT = { spilled: 'spills', cancelled: 'is cancelled', panicked: 'panics' } as const;
+const PRESENT = {
+  spilled: 'spills',
+  cancelled: 'is cancelled',
+  panicked: 'panics',
+  killed: "is killed by the server's limit",
+} as const;
 const PAST = {
   completed: 'completed in memory',
   spilled: 'spilled',
   cancelled: 'was cancelled',
   panicked: 'panicked',
+  killed: "was killed by the server's limit",
 } as const;
 
-const WORST_FIRST = ['panicked', 'cancelled', 'spilled'] as const;
+const WORST_FIRST = [...FAILURES, 'spilled'] as const;
 
 /** How large a table the ledger's verification can sum, in the numbers of production. */
 export const SIZE: RunCheck<SizeCounters> = {
@@ -77,7 +84,7 @@ export function thresholdsIn(
   { thresholds = {} }: SizeCounters,
   runs = 1,
 ): (readonly [keyof typeof PRESENT, Threshold])[] {
-  return (['spilled', 'cancelled', 'panicked'] as const).flatMap((ending) => {
+  return WORST_FIRST.toReversed().flatMap((ending) => {
     const threshold = thresholds[ending];
     return threshold && totalOf(threshold.rows) === runs ? [[ending, threshold] as const] : [];
   });
@@ -134,6 +141,10 @@ function describeFacts({ quotaBytes, scale }: SizeCounters, ...others: string[])
   const facts = [...others, most > 0 && `quota ${quota}`, ...scales.map((n) => `scale 1/${n}`)];
   const text = facts.filter(Boolean).join(', ');
   return text && ` (${text})`;
+}
+
+export function hasFailure({ endings }: Pick<SizeCounters, 'endings'>): boolean {
+  return FAILURES.some((ending) => endings[ending]);
 }
 
 /** For a table: the worst ending, as in `cancelled 3 of 5`, and the highest peak if it is known. */

@@ -1,7 +1,7 @@
 /** The scenarios of a soak in words, for the terminal, the page and CI. */
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { summarizeSize } from '../../checker/rows/size.ts';
+import { hasFailure, summarizeSize } from '../../checker/rows/size.ts';
 import type { ScenarioResult, ScenarioTotals } from '../model/scenario-result.ts';
 
 /** `the scenario quotas`, or `6 scenarios`. */
@@ -59,7 +59,7 @@ function comparesVerifications(scenario: ScenarioResult): boolean {
 }
 
 function hasFailedVerification({ verification }: ScenarioTotals): boolean {
-  return Boolean(verification?.endings.cancelled || verification?.endings.panicked);
+  return Boolean(verification && hasFailure(verification));
 }
 
 /** Only for a soak of one matrix, which asks one question; undefined if the query always survived. */
