@@ -5,10 +5,10 @@ import {
   ownArguments,
   partialTypes,
 } from '../../executor/aggregate/aggregate.ts';
-import { ArgumentProjection } from '../../executor/aggregate/argument-projection.ts';
 import type { GroupingSpec } from '../../executor/aggregate/grouping.ts';
 import { HashAgg } from '../../executor/aggregate/hash/hash-agg.ts';
 import { StreamAgg } from '../../executor/aggregate/stream-agg.ts';
+import { ArgumentProjection } from '../../executor/basic/argument-projection.ts';
 import type { Compiled } from '../../executor/context.ts';
 import { columnAt } from '../../executor/expression/expression-constant.ts';
 import type { Plan } from '../../executor/plan.ts';

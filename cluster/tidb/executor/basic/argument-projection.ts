@@ -3,11 +3,11 @@ import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
 import { columnBytes, decodedChunkBytes, sumOf } from '../../memory/chunk-bytes.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import { Projection } from '../basic/projection.ts';
+import { type Aggregate, typesWithSumCasts } from '../aggregate/aggregate.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { type Executor, operator, type Plan, type Rows } from '../plan.ts';
 import { pagesOf } from '../rows/columns.ts';
-import { type Aggregate, typesWithSumCasts } from './aggregate.ts';
+import { Projection } from './projection.ts';
 
 /**
  * The Projection that computes the arguments of an aggregation. Its workers take turns, and each
