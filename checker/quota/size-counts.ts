@@ -114,8 +114,9 @@ function countThresholds(
 ): Pick<SizeCounters, 'thresholds' | 'early'> {
   const failure = FAILURES.find((name) => all.some(({ ending }) => ending === name)) ?? 'cancelled';
   const failsFrom = splitOf(all, failure);
+  const leavesMemoryFrom = splitOf(all, 'spilled') ?? all.length;
   // A query may go from memory straight to its cancellation.
-  const spillsFrom = splitOf(all.slice(0, failsFrom), 'spilled');
+  const spillsFrom = leavesMemoryFrom < (failsFrom ?? all.length) ? leavesMemoryFrom : undefined;
   const starts = [
     ['spilled', spillsFrom],
     [failure, failsFrom],

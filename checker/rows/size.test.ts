@@ -73,6 +73,7 @@ test.each([
     '....kkk',
     [`${QUERY} is killed by the server's limit from about 3 million rows ${FACTS}.`],
   ],
+  ['few spills before the cancellations', '....ssccc', [BOTH.replace('6 million', '4 million')]],
   ['no spill', '....ppp', [`${QUERY} panics from about 3 million rows ${FACTS}.`]],
   [
     'a table that is too large from the start',
