@@ -154,8 +154,8 @@ test('a spill that a fault point has forced is no breach, and is drawn as forced
 });
 
 test('a verification that has only passed the soft limit has not outgrown its quota', async () => {
-  const short = LEDGER.map((flag) => (flag.startsWith('--run-time') ? '--run-time=15s' : flag));
-  const all = await expectTrueRun([...short, ...ALONE]);
+  const others = LEDGER.filter((flag) => !/^--(?:run-time|accounts)=/.test(flag));
+  const all = await expectTrueRun([...others, '--run-time=15s', '--accounts=3300', ...ALONE]);
   expect(Math.max(...all.map(({ share }) => share))).toBeGreaterThanOrEqual(0.8);
   expect(breachesOf(all).total).toBe(0);
 });
