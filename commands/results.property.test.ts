@@ -88,7 +88,7 @@ function expectReadable(text: string, others: string[], names: string[]): void {
 
 /** The row of memory states the number of breaches, and its details their outcomes. */
 function expectSum(verbose: string, total: number): void {
-  const row = /^memory .*?([\d,]+) quota breach\w*(?:; .*? v7\.6|; .*? expected)? (.*) 0 of the/m;
+  const row = /^memory .*?([\d,]+) quota breach\w*(?:; .*? (?:allowed|expected))? (.*) 0 of the/m;
   const [, stated, parts] = row.exec(verbose.replace(/\n +/g, ' ')) ?? [];
   expect([...numbersIn(stated), sum(numbersIn(parts))]).toEqual([total, total]);
 }

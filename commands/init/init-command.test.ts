@@ -85,7 +85,7 @@ describe('wavetank init', () => {
     git('init');
     git('add', '.');
     expect((await wavetankIn(project, 'init')).stdout).toContain('add wavetank-results/ to');
-    expect((await readConfig(at('harness.config.yaml'))).settings.out).toBe('wavetank-results');
+    expect((await readConfig(at('harness.config.yaml'))).settings.out).toBe(at('wavetank-results'));
     expect(readFileSync(at(WORKFLOW), 'utf8')).not.toMatch(/\bstore\b/);
   });
 
@@ -114,8 +114,8 @@ describe('wavetank init', () => {
     expect(stdout).toContain('The night tests ./chaos/stock.mjs, ./stock.ts, and ');
     const { scenarios = [] } = await readConfig(at('harness.config.yaml'));
     expect(scenarios.slice(0, 3)).toMatchObject([
-      { name: 'our-stock', case: './chaos/stock.mjs' },
-      { name: 'our-stock-2', case: './stock.ts', settings: { target: 'sim' } },
+      { name: 'our-stock', case: at('chaos/stock.mjs') },
+      { name: 'our-stock-2', case: at('stock.ts'), settings: { target: 'sim' } },
       { case: 'ledger' },
     ]);
     writeFileSync(at('harness.config.yaml'), 'scenarios:\n  mine: { case: chaos/stock.mjs }');

@@ -121,7 +121,7 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, '9ee48b05ad3831c8'],
+  [ALL_CASES, '140a29de7cbcbaf6'],
   ['ledger', 'b22557b700b755e9'],
   ['bank', '55239fd41d7760d4'],
 ])(

@@ -97,7 +97,7 @@ export interface Swarm {
 
 /** The generator version of new soaks. A new nemesis raises it by its own declaration. */
 export const GENERATOR_VERSION: number = Math.max(
-  10,
+  11,
   ...NEMESES.map(({ generatorVersion }) => generatorVersion),
 );
 

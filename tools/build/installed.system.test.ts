@@ -84,6 +84,7 @@ const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   ['soak merge NIGHT --out=merged', 1, /report: merged\/soak\/\S+report\.html/],
   ['quota query.sql --from=1KB --quiet', 0, /cancelled.*report: \S+report\.html/s],
   ['explain tidb.log', 0, 'quota'],
+  ['plan bank --run-time=2s --seed=1', 0, 'fault: kill'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
   ['completion bash', 0, 'complete -o default'],
 ];

@@ -59,7 +59,7 @@ export function generateReaders(
   };
   const { serverLimit } = PROFILES[targetOf(pins).versionOf(profile).profile].memory;
   if (serverLimit !== 'none' && stream('limit').chance(2, 5)) {
-    const isSerial = (pins.executorConcurrency ?? memory.executorConcurrency) === 1;
+    const workers = pins.executorConcurrency ?? memory.executorConcurrency ?? 1;
     return {
       ...memory,
       accounts: 2500,
@@ -67,7 +67,10 @@ export function generateReaders(
       // The limit applies per node, so the queries have to share one.
       tidb: 1,
       memQuotaBytes: undefined,
-      serverMemoryLimit: pick(stream('server'), SERVER_LIMITS[isSerial ? 'serial' : 'parallel']),
+      serverMemoryLimit: pick(
+        stream('server'),
+        SERVER_LIMITS[workers <= USUAL_WORKERS ? 'usual' : 'many'],
+      ),
     };
   }
   const quota = pick(stream('quota'), [undefined, 0.5, 0.5, 1, 2]);
@@ -82,10 +85,12 @@ export function generateReaders(
 
 /**
  * Server memory limits that one query over 2,500 accounts stays under and concurrent ones exceed. A
- * limit below the need of one query cancels every verification. With the idle heap, that need is
- * 1 MiB with one executor worker and 2 MiB with several, each of which has its own hash table.
+ * limit below the need of one query cancels every verification. That need grows with the executor
+ * workers, each of which has its own hash table.
  */
-const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } as const;
+const SERVER_LIMITS = { usual: ['1280KB', '8%'], many: ['2304KB', '14%'] } as const;
+/** TiDB's default of `tidb_executor_concurrency`, and the most that a seed draws here. */
+const USUAL_WORKERS = 5;
 
 /**
  * The smallest quota under which a verification completes; one that is always cancelled tests
