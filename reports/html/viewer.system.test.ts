@@ -131,7 +131,7 @@ describe('the first screen of a session panic', () => {
       await textOf(page, '#panics > p').toBe(
         'first throttled at 0:30:00 → first spilled at 0:35:00 → first panicked at 0:37:12',
       );
-      await textOf(page, '#known-issue').toMatch(/TiDB issue 32624.*v7\.6/);
+      await textOf(page, '#known-issue').toMatch(/TiDB issue 32624.*v6\.5\.4/);
       for (const part of ['#panics canvas', '.drawing text.panic:not(.symbol)']) {
         await eventually(() => isOnScreen(page, part)).toBe(true);
       }
