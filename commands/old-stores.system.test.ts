@@ -29,7 +29,8 @@ describe('a store written before traces had a version', () => {
     const flagsOfRun = { config: CONFIG, seed: '3', quotaProbe: 'off' };
     const { options, out } = await resolve(undefined, flagsOfRun);
     expect(out).toBe(await outOf({ config: CONFIG }));
-    expect(options).toEqual(findRun(OUT, 'last').readRecord().options);
+    const { options: saved } = findRun(OUT, 'last').readRecord();
+    expect(options).toEqual({ ...saved, requiredNemeses: saved.nemeses });
     for (const [file, count] of [
       ['plan.yaml', 24],
       ['plan.json', 8],
@@ -191,9 +192,10 @@ describe.each([
   });
 });
 
+// The hashes are those of today's trace version.
 describe.each([
   ['0.7.0', 'kept/ledger/20270104T054800Z-1', '6903e73cbcf3a734'],
-  ['0.8.0', 'kept/bank/20270104T220840Z-1', 'd8b0df1bc9ae3bb3'],
+  ['0.8.0', 'kept/bank/20270104T220840Z-1', 'c7fea4a87f3dd890'],
 ])('what version %s has written', (release, run, lastHash) => {
   const STORE = fileURLToPath(new URL(`../testing/releases/${release}/`, import.meta.url));
 

@@ -46,7 +46,8 @@ test('faults count as they were observed, and the result says which did not act'
   );
   const run = machine.run(...BANK, '--run-time=11s', plan);
   const { summary, faults, outages, realCluster } = await run.report();
-  expect(summary.verdict, summary.cause).toBe('valid');
+  // A fault of the plan that could not be injected is all that keeps the run from passing.
+  expect([summary.verdict, summary.check], summary.cause).toEqual(['unknown', 'run.required']);
   expect(Object.fromEntries(faults.map(({ hit, tookEffect }) => [hit, tookEffect]))).toEqual({
     'shuffle-leader-scheduler': true,
     'random-merge-scheduler': false,
@@ -83,7 +84,7 @@ test("a plan kills PD's leader inside a commit, and names what it omits", async 
     'at: 1s, until: 2s, fault: stall_disk, target: tikv-0',
   );
   const { summary, faults } = await machine.run(...BANK, '--run-time=7s', plan).report();
-  expect(summary.verdict, summary.cause).toBe('valid');
+  expect([summary.verdict, summary.check], summary.cause).toEqual(['unknown', 'run.required']);
   const acted = faults.filter(({ tookEffect, healed }) => tookEffect && healed);
   expect(
     acted.map(({ fault, hit, during = '' }) => `${fault} ${hit} ${during}`.trim()).sort(),
