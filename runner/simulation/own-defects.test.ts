@@ -28,6 +28,7 @@ test.each<[string, boolean, Settings, CheckResult]>([
   ['a seeded defect', false, { bugs: ['txn.commitsAtStart'] }, TOTAL],
   ['real servers', false, { target: 'local' }, TOTAL],
   ['reads without locks', false, { readLock: 'none' }, TOTAL],
+  ['a table that does not fit', false, {}, { ...TOTAL, name: 'ledger.verification-completes' }],
   ['an undecided check', false, {}, { ...TOTAL, verdict: 'unknown' }],
 ])('Wavetank takes the blame for %s: %s', (_, isOwn, settings, check) => {
   expect(isWavetankDefect(optionsOf(settings), [check])).toBe(isOwn);

@@ -34,6 +34,8 @@ export function isWavetankDefect(options: RunOptions, checks: readonly CheckResu
 
 function isModelled(check: CheckResult, options: RunOptions): boolean {
   if (isListed(entryOf(identify(check)), modelledDefects(options.profile))) return true;
+  // A healthy TiDB cancels a query that does not fit, and the user has asked to fail for that.
+  if (check.name === 'ledger.verification-completes') return true;
   return check.name.startsWith(`${options.case}.`) && allowsAnomalies(options);
 }
 
