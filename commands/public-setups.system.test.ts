@@ -91,7 +91,10 @@ test.each([
   const summary = await run(
     `bank ${LIGHT} --run-time=2s --nemesis=shuffle-region-scheduler${stores}`,
   );
-  expect(summary).toMatchObject({ verdict: 'valid', faults: [{ tookEffect }] });
+  expect(summary).toMatchObject({
+    verdict: tookEffect ? 'valid' : 'unknown',
+    faults: [{ tookEffect }],
+  });
   expect(summary.cause.includes('no peer can move')).toBe(!tookEffect);
 });
 

@@ -78,7 +78,10 @@ describe.each(ARCHIVES)('%s', (archive) => {
     expect(ofSoak).not.toEqual([]);
     for (const path of [...project.runs.map((run) => join(project.folder, run)), ...ofSoak]) {
       const folder = new RunFolder(path);
-      const { summary } = project.json(relative(project.folder, path), FILES.run);
+      const { summary, historyFormat = 1 } = project.json(
+        relative(project.folder, path),
+        FILES.run,
+      );
       const [record, report] = [folder.readRecord(), folder.readReport()];
       expect(record.summary).toMatchObject(summary);
       expect(report?.summary).toMatchObject(summary);
@@ -88,7 +91,7 @@ describe.each(ARCHIVES)('%s', (archive) => {
       if (report !== undefined) folder.writeReport(report);
       for (const file of [FILES.run, FILES.report])
         expect(project.json(relative(project.folder, path), file).summary).toMatchObject(summary);
-      expect(folder.readRecord()).toMatchObject({ options: record.options, historyFormat: 1 });
+      expect(folder.readRecord()).toMatchObject({ options: record.options, historyFormat });
       expect(folder.readReport()).toMatchObject(report ?? {});
     }
   });

@@ -48,6 +48,8 @@ async function outcomeOf(run: DrawnRun, signal = { aborted: false }): Promise<Si
 /** Why a healthy TiDB does not pass a check with these settings; undefined if it should. */
 function excuseOf(run: DrawnRun, check: Checked, all: readonly Checked[]): string | undefined {
   if (check.verdict === 'unknown') {
+    if (check.name === 'run.required' && check.cause.includes('never acted'))
+      return 'the nemesis has nothing to act on';
     if (check.name === 'memory.searched') return 'too short to exceed a quota';
     if (check.cause.includes('too many operations are concurrent')) return 'too many orders';
     const isLimited =

@@ -169,6 +169,8 @@ export type Circumstance =
 export interface ExecutionRecord extends Observation, Aftermath {
   /** Empty for evidence that belongs to no known statement. */
   readonly sql: string;
+  /** Present if its error tells of a cancellation, without the type that its server must give it. */
+  readonly lacksType?: true;
   readonly alarm?: LoggedAlarm;
   /** Of error 8133: the final audit has found the indexes and replicas of its table consistent. */
   readonly isDataConsistent?: true;

@@ -22,6 +22,7 @@
 
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
+import { firstReleaseWith } from '../../base/releases.ts';
 import { formatSize } from '../../base/size.ts';
 import { codeOf, isRuntimeError, lacksType, quotaEnding } from '../errors/errors.ts';
 import { isClusterError, symptomsOfError } from '../errors/symptoms.ts';
@@ -64,12 +65,12 @@ const MIB = 2 ** 20;
  * The violations of an execution, worst first. What may follow from a panic is not listed again,
  * unless that panic is expected: then nobody would look at it.
  *
- * @param version of the server; without it, a cancellation need not be typed
+ * @param version of the server, for a record that the executor has not made
  */
 export function judge(
   record: ExecutionRecord,
   isExpected: IsExpected = () => false,
-  version?: string,
+  version: string | undefined = record.lacksType && firstReleaseWith('typed cancellation'),
 ): ContractViolation[] {
   const crash = record.crash && crashViolation(record.crash);
   const panics = crash && !isExpected(crash) ? [] : panicsOf(record, isExpected, version);

@@ -81,7 +81,7 @@ export function lacksType(text: string, version: string | undefined): boolean {
   return isDue && isUntyped(text);
 }
 
-function isUntyped(text: string): boolean {
+export function isUntyped(text: string): boolean {
   return CANCELLED_MESSAGE.test(text) && !TYPE_IN_TEXT.test(text);
 }
 

@@ -23,9 +23,9 @@ import {
 } from '../../runner/settings/read-text.ts';
 import { writeConfig, writePlan } from '../../runner/settings/write-yaml.ts';
 import { neededSituations } from '../../runner/shrink/needed-situations.ts';
+import { USUAL_SEEDS } from '../../runner/soak/folder/soak-seeds.ts';
 import { saveEditedFile } from '../../runner/store/claim/edit-file.ts';
 import { TRACE_VERSION } from '../../runner/store/version.ts';
-import { SOAK_DEFAULTS } from '../soak/soak-options.ts';
 
 export interface KeptScenario {
   readonly file: string;
@@ -52,7 +52,7 @@ export async function keep(report: ShrinkReport, config?: string | false): Promi
   };
   // A file with scenarios runs only those, so a night would lose all its other seeds.
   const usual = before.scenarios === undefined && {
-    [USUAL]: { ...(before.case === undefined && { case: ALL_CASES }), runs: SOAK_DEFAULTS.seeds },
+    [USUAL]: { ...(before.case === undefined && { case: ALL_CASES }), runs: USUAL_SEEDS },
   };
   const saved = exists ? readBytes('--config', file, FILE_LIMITS.settings) : new Uint8Array();
   const edited = withScenarios(file, saved, toYaml({ [name]: scenario, ...usual }));

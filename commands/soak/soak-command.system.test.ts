@@ -61,6 +61,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
       'summary.figures.json',
       'summary.json',
       'summary.txt',
+      'wavetank-files.txt',
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');

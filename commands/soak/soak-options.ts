@@ -4,6 +4,7 @@ import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
 import { LEAST_TIMEOUT_MS } from '../../runner/soak/execution/batches.ts';
+import { USUAL_SEEDS } from '../../runner/soak/folder/soak-seeds.ts';
 import { isGenerated, SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';
 import {
   ANY_RUNS,
@@ -34,7 +35,7 @@ export type SoakFlags = RawFlags &
   };
 
 export const SOAK_DEFAULTS = {
-  seeds: 100,
+  seeds: USUAL_SEEDS,
   /** For a named case other than the ledger; unpaced, one seed would cost as much as fifty. */
   pacing: { transfersPerSecond: 100 },
 } as const;

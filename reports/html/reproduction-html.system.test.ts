@@ -44,7 +44,7 @@ describe('the page of a reproduction', () => {
         expect(await page.locator('#verdict').textContent()).toBe('✓ reproduced');
         expect(await page.locator('#issue').textContent()).toContain('tidb_mem_quota_query');
         const issue = (await page.locator('#issue').textContent()) ?? '';
-        expect(issue).toMatch(/keep the connection.*error 1105.*receives 8175/);
+        expect(issue).toMatch(/keep the connection.*error 1105.*the code 8175/);
         const versions = page.locator('#tab-summary article');
         expect(await versions.locator('h2').allTextContents()).toEqual([
           'v5.5.0-nightly',

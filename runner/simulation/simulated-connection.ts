@@ -35,6 +35,8 @@ export function tidbNames(cluster: LoadableCluster): string[] {
 /** A connection of the simulated cluster. Its figures come from the trackers, without an event. */
 export class SimulatedConnection implements ObservedConnection {
   readonly id: string;
+  /** A simulated version either panics, or sends the typed error. */
+  readonly typesCancellations = true;
   private probe: AllocationProbe | undefined = undefined;
 
   constructor(

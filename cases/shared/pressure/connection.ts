@@ -40,6 +40,8 @@ export interface MeasuredStatement
 export interface ObservedConnection {
   /** As text: it may have 64 bits, of which the handshake carries 32. */
   readonly id: string;
+  /** Whether its server must send a cancellation as the typed error 8175 or 8176. */
+  readonly typesCancellations?: boolean;
   nowUs(): number;
   sleepUs(us: number): Promise<void>;
   /** The fault that explains a symptom of this connection since that time. */

@@ -12,6 +12,7 @@
  * The outcome is a record for the judge (`checker/contract/judge.ts`). Callers compare results by
  * `result-digest.ts`.
  */
+import { ER } from '../../../base/error-codes.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import {
   type ExecutionRecord,
@@ -21,7 +22,7 @@ import {
 } from '../../../checker/contract/execution.ts';
 import { MAX_IDLE_SECONDS } from '../../../checker/contract/judge.ts';
 import type { SecondEvent } from '../../../checker/contract/scenario.ts';
-import { isOutOfSpace, quotaEnding } from '../../../checker/errors/errors.ts';
+import { codeOf, isOutOfSpace, isUntyped, quotaEnding } from '../../../checker/errors/errors.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { failureText, ignoreFailure } from '../responses.ts';
@@ -108,6 +109,7 @@ export async function executeUnderPressure<Result>(
     ...next,
     ...ofOthers,
     ...(reached && { event: reached }),
+    ...(isTypeMissing(response, connection) && { lacksType: true }),
   };
   const record = withExcuse({ ...seen, ending: endingByUsage(seen) }, connection, preparedUs);
   return {
@@ -118,6 +120,11 @@ export async function executeUnderPressure<Result>(
     allocations,
     retryQuotaBytes,
   };
+}
+
+function isTypeMissing({ error = '' }: Ending, connection: ObservedConnection): boolean {
+  const isGeneric = codeOf(error) === ER.UNKNOWN_ERROR;
+  return connection.typesCancellations === true && isGeneric && isUntyped(error);
 }
 
 /** A fault explains no timeout if the statement has had enough time since. */

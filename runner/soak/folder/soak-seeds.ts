@@ -3,6 +3,9 @@ import { parseRange, parseSeed, type Scalar } from '../../settings/scalar.ts';
 /** Maximum number of seeds in a soak; their numbers are held in memory. */
 const SEEDS_MAX = 1_000_000n;
 
+/** The number of seeds of a soak that has no scenario and no time limit. */
+export const USUAL_SEEDS = 100;
+
 /** How stored soaks spell an open range from 1. */
 const ENDLESS_SEEDS = `1..${SEEDS_MAX}`;
 

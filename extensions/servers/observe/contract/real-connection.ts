@@ -1,4 +1,5 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { hasFeature } from '../../../../base/releases.ts';
 import {
   isListed,
   type MeasuredStatement,
@@ -37,6 +38,7 @@ export interface ConnectionParts {
 /** A connection to a real TiDB. Its figures come from the statement summary and PROCESSLIST. */
 export class RealConnection implements ObservedConnection {
   readonly id: string;
+  readonly typesCancellations: boolean;
   /** Whether the executor is running a statement on it. */
   isMeasuring = false;
   /** Whether PROCESSLIST is asked what it has kept, which takes a second session. */
@@ -49,6 +51,8 @@ export class RealConnection implements ObservedConnection {
     private readonly parts: ConnectionParts,
   ) {
     this.id = parts.id;
+    const { version } = observer.node;
+    this.typesCancellations = version !== undefined && hasFeature(version, 'typed cancellation');
     observer.opened(parts.id);
   }
 
