@@ -97,6 +97,9 @@ test('replay saves the verdict of a killed ledger, and says how to continue', as
   const ledger = ['ledger', '--accounts=50', '--concurrency=3', '--transfers-per-second=2'];
   const run = start(project, 'run', ...ledger, '--nemesis=none', '--seed=1', '--run-time=100h');
   while (!existsSync(pageIn(project))) await sleep(50);
+  // Only a run that has covered a second can be continued.
+  const history = join(pageIn(project), '..', 'history-000.ndjson');
+  while (readFileSync(history, 'utf8').split('"f":"transfer"').length < 20) await sleep(50);
   run.kill('SIGKILL');
   await run;
   await expectChecked(project, 'unknown');

@@ -37,7 +37,7 @@ test('a kept failure fails without the store, and passes without its defect', as
   writeFileSync(config, kept);
   expect(kept.replace(/ {2}bank.balances:\n( {4}.*\n)+/, '')).toContain(CONFIG);
   expect(kept).toMatch(/require: \[ total-balance/);
-  const night = await wavetank(clone, 'soak --no-shrink --folder=night');
+  const night = await wavetank(clone, 'soak --no-shrink --jobs=1 --folder=night');
   expect(night.stdout).toMatch(/✗ bank.balances .*\n +the kept failure has returned/);
   const [first = ''] = readFileSync(join(clone, 'night/ledger.ndjson'), 'utf8').split('\n');
   expect(JSON.parse(first).hash).toBe(JSON.parse(ofShrunk).hash);

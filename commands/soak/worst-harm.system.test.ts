@@ -25,7 +25,7 @@ function wavetank(...args: string[]) {
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'wavetank-harm-'));
-  const { stdout, exitCode } = await wavetank(...SOAK, '--seeds=1..8', '--folder=night');
+  const { stdout, exitCode } = await wavetank(...SOAK, '--seeds=14..21', '--folder=night');
   expect(exitCode).toBe(1);
   printed = stdout;
   report = JSON.parse(readFileSync(join(folder, 'night', 'summary.json'), 'utf8'));
@@ -34,16 +34,16 @@ beforeAll(async () => {
 
 test('the summary begins with the lost transfer and its seed, and fits one screen', () => {
   const lines = printed.trimEnd().split('\n');
-  expect(lines[0]).toBe('✗ invalid: lost data in seed 7');
+  expect(lines[0]).toBe('✗ invalid: lost data in seed 21');
   expect(lines.find((line) => line.startsWith('   '))).toMatch(LOST);
   expect(lines.length).toBeLessThanOrEqual(30);
-  expect(printed).toMatch(/^ {3}repeat +.* replay (7|night\/runs\/7\/\S+)$/m);
+  expect(printed).toMatch(/^ {3}repeat +.* replay (21|night\/runs\/21\/\S+)$/m);
 });
 
 test('its details say that replicas differed, count the seeds, and offer no lost data', () => {
   const verbose = readFileSync(join(folder, 'night', 'summary.txt'), 'utf8');
   expect(verbose).toMatch(/corrupt data in seeds? \d.*: .*state\.regions/);
-  expect(printed).toMatch(/^money +✗ lost data in seed 7; [\d,]{5} transfers in all$/m);
+  expect(printed).toMatch(/^money +✗ lost data in seed 21; [\d,]{5} transfers in all$/m);
   expect(verbose).toContain('  - "memory.baseline"');
   expect(verbose).not.toMatch(/^ {2}- "(ledger|truth|state\.regions)/m);
 });
@@ -51,10 +51,10 @@ test('its details say that replicas differed, count the seeds, and offer no lost
 test('the top of its page links to the seed that lost the transfer', async () => {
   await withPage(async (page) => {
     await page.goto(pathToFileURL(join(folder, 'night', 'report.html')).href);
-    expect(await page.locator('h1').textContent()).toBe('Lost data in seed 7');
+    expect(await page.locator('h1').textContent()).toBe('Lost data in seed 21');
     const failure = page.locator('.failure').first();
     expect(await failure.textContent()).toMatch(LOST);
-    await failure.getByRole('link', { name: 'Open the report of seed 7' }).click();
+    await failure.getByRole('link', { name: 'Open the report of seed 21' }).click();
     expect(await page.locator('.banner').textContent()).toMatch(LOST);
     expect(await page.locator('#harm').textContent()).toBe('lost data');
   });
@@ -62,14 +62,14 @@ test('the top of its page links to the seed that lost the transfer', async () =>
 
 test("a user's own lines accept the loss, but the result still begins with it", async () => {
   const entries = report.failures.flatMap(({ unexpected = [] }) => unexpected);
-  const accepting = [...SOAK, '--seeds=7', `--expected-findings=${entries}`, '--keep-passing'];
+  const accepting = [...SOAK, '--seeds=21', `--expected-findings=${entries}`, '--keep-passing'];
   const { stdout, exitCode } = await wavetank(...accepting);
   expect([stdout.split('\n')[0], exitCode]).toEqual([
-    '✓ valid: data was lost as expected in seed 7',
+    '✓ valid: data was lost as expected in seed 21',
     0,
   ]);
   expect(stdout).not.toContain('conserved');
-  const { stdout: listed } = await wavetank('report', '7', '--no-open');
+  const { stdout: listed } = await wavetank('report', '21', '--no-open');
   const saved = join(folder, listed.replace('report: ', ''), '..', 'run.json');
   const { summary }: { summary: RunSummary } = JSON.parse(readFileSync(saved, 'utf8'));
   expect(summary.cause).not.toContain('conserved');

@@ -47,7 +47,8 @@ export function describeIdleNemeses(
   const lines = required.map((name) => {
     if (name === WRITTEN_FAULTS) return totalOf(byNemesis) === 0 && IDLE_PLAN;
     const { note } = faults.find((one) => one.nemesis === name && one.note !== '') ?? {};
-    return !byNemesis[name] && `${name} never acted: ${note ?? IDLE_NEMESIS}`;
+    // The row of the faults has the advice that follows the reason.
+    return !byNemesis[name] && `${name} never acted: ${note?.split(': ')[0] ?? IDLE_NEMESIS}`;
   });
   return joined(lines, '; ') || undefined;
 }

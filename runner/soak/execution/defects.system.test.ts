@@ -14,12 +14,12 @@ async function violatedBy(seed: number, bugs: readonly string[]): Promise<string
 
 const FOUND = [
   ['gc.skipsMergedRange', 29, 'liveness.transactions'],
-  ['merge.stalePeerStays', 56, 'state.regions'],
+  ['merge.stalePeerStays', 350, 'state.regions'],
   ['mem.sessionUnwatched', 1, 'quota.audit'],
   ['txn.sharedBackoffBudget', 1, 'txn.client'],
   ['txn.primaryNeverWritten', 12, 'txn.decision'],
   ['mem.emptiedNeverSpills', 17, 'quota.audit'],
-  ['mem.hintIgnoredByWrites', 23, 'quota.audit'],
+  ['mem.hintIgnoredByWrites', 4054, 'quota.audit'],
   ['txn.slowAfterStoreReturns', 105, 'progress.recovery'],
   ['txn.slowWhileStoreIsDown', 105, 'progress.recovery'],
 ] as const;
