@@ -18,6 +18,7 @@ import {
   decodeAtMost,
   FILE_LIMITS,
   isThere,
+  normalized,
   readBytes,
   readText,
 } from '../../runner/settings/read-text.ts';
@@ -105,10 +106,7 @@ function toYaml(scenarios: object): string {
 /** The user's file is changed only if the result is a configuration with the new scenario. */
 function assertReadable(file: string, edited: Uint8Array, name: string): void {
   const text = decodeAtMost('--keep', file, edited, FILE_LIMITS.settings);
-  const { scenarios } = parseConfig(
-    file,
-    text.replaceAll(/\r\n?/g, '\n').replaceAll('\u00a0', ' '),
-  );
+  const { scenarios } = parseConfig(file, normalized(text));
   if (scenarios?.some((one) => one.name === name && one.kept)) return;
   throw new UsageError(`--keep: found no place for a scenario in ${file}: add "scenarios:" to it`);
 }

@@ -5,6 +5,7 @@ import { isMap, isNode, isScalar } from 'yaml';
 import { UsageError } from '../../base/usage-error.ts';
 import { decodeText } from '../settings/decode-text.ts';
 import { parseYaml } from '../settings/parse-yaml.ts';
+import { normalized } from '../settings/read-text.ts';
 
 const KEY = 'scenarios';
 const USUAL_INDENT = 2;
@@ -30,7 +31,7 @@ interface Place {
 
 /** The first place is the only one at which no comment can belong to an earlier scenario. */
 function placeIn(file: string, saved: string): Place {
-  const text = saved.replaceAll(/\r\n?/g, '\n').replaceAll('\u00a0', ' ');
+  const text = normalized(saved);
   const { document, at } = parseYaml(file, text);
   const positionOf = (node: unknown): readonly [line: number, column: number] => {
     const place = at(isNode(node) ? (node.range?.[0] ?? 0) : 0, '').slice(file.length + 1);

@@ -25,7 +25,12 @@ const REASONS: Readonly<Record<string, (file: string) => string>> = {
  * @param flag the flag that named the file, such as `--plan`
  */
 export function readText(flag: string, file: string, maxBytes?: number): string {
-  return readExactly(flag, file, maxBytes).replaceAll(/\r\n?/g, '\n').replaceAll('\u00a0', ' ');
+  return normalized(readExactly(flag, file, maxBytes));
+}
+
+/** The text with line feeds as its line endings, and without no-break spaces. */
+export function normalized(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n').replaceAll('\u00a0', ' ');
 }
 
 /** Reads a file in UTF-8 or UTF-16 without changing any character. Throws a `UsageError`. */
