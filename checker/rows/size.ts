@@ -90,7 +90,7 @@ export function thresholdsIn(
   });
 }
 
-/** `spills from about 3 million rows`. If the table began that large, the threshold lies below. */
+/** `spills from about 3 million rows`. If the table began that large, the threshold is lower. */
 export function describeThreshold(
   ending: keyof typeof PRESENT,
   { rows, atStart }: Threshold,

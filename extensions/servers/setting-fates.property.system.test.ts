@@ -163,7 +163,7 @@ async function effectOf(target: string, name: SettingName, setting: Setting<unkn
       const after = await behaviourOf({ ...usual, [camelCased(setting.flag)]: value });
       if (after === 'refused') continue;
       if (after !== before) return 'takes effect';
-      // The value that the run already has changes nothing.
+      // A value equal to the current one cannot change the run.
       isAccepted ||= value !== context[camelCased(setting.flag)];
     }
   }

@@ -9,7 +9,7 @@ export interface ServedMock {
   stop(): void;
 }
 
-/** A served simulation, which stands in for an existing TiDB. */
+/** A served simulation, as a mock of an existing TiDB. */
 export async function serveMock(folder: string): Promise<ServedMock> {
   const [port] = await freePorts(1);
   const words = [PROGRAM, 'serve', `--port=${port}`, '--seed=1'];

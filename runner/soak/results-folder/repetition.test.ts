@@ -57,7 +57,7 @@ const LATER: readonly (readonly [string, Soak, isCleared: boolean])[] = [
   ['passes as many other seeds', [OTHERS], false],
   ['cuts the seed short', [[...OTHERS, valid('4', { endedEarly: true })]], false],
   ['leaves checks of the seed undecided', [[...OTHERS, valid('4', { isCutShort: true })]], false],
-  ['generates the seed anew', [[...OTHERS, valid('4', { newerGenerator: true })]], false],
+  ['generates the seed again', [[...OTHERS, valid('4', { newerGenerator: true })]], false],
   ['tolerates that the seed is unknown', [[...OTHERS, valid('4', { outcome: 'unknown' })]], false],
   ['passes the seed with other settings', [ALL, { pins: { tikv: 5 } }], false],
 ];
