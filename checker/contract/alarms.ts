@@ -147,6 +147,8 @@ export function tableOfLookupError(error: string): string | undefined {
   return isLookupError(error) ? /in table: ([^,]+),/.exec(error)?.[1] : undefined;
 }
 
+export const WRONG_LOOKUP_ERROR = '8133 on consistent data';
+
 type Alarmed = Pick<ExecutionRecord, 'alarm' | 'error' | 'isDataConsistent'>;
 
 /** A read can miss a row that is stored correctly, so this is no damage to the data. */
@@ -156,8 +158,7 @@ function wrongLookupError({ alarm, error }: Alarmed): ContractViolation {
   return {
     kind: 'wrong error',
     rule: 'servers.no-alarm',
-    symptom: '8133 on consistent data',
-    former: [{ kind: 'inconsistency', symptom: INDEX_ALARM }],
+    symptom: WRONG_LOOKUP_ERROR,
     expected: 'error 8133 only if an index and its table differ',
     observed: `${reported}, but the final audit found the table's indexes and replicas consistent`,
     ...(alarm?.lookup?.stack && { stack: alarm.lookup.stack }),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { formerNames } from '../../runner/signatures/former-names.ts';
 import { ContractChecker } from './contract-checker.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { KNOWN_DEFECTS } from './finding.ts';
@@ -25,7 +26,11 @@ const recordOf = (seen: Seen): ExecutionRecord => ({
 });
 
 function findingsOf(all: readonly Seen[], ...expectedFindings: string[]): string[] {
-  const checker = new ContractChecker({ expectedFindings, version: 'TiDB v8.5.3' });
+  const checker = new ContractChecker({
+    expectedFindings,
+    aliasesOf: formerNames,
+    version: 'TiDB v8.5.3',
+  });
   for (const [at, seen] of all.entries()) checker.add(recordOf(seen), at);
   return markKnownDefects(checker.findings()).map(({ count, signature, isExpected, regression }) =>
     [count, signature, isExpected && '(expected)', regression].filter(Boolean).join(' '),
@@ -87,8 +92,9 @@ describe('a leak of goroutines', () => {
   test.each(['goroutines', 'goroutines at unionexec.UnionExec.resultPuller'])(
     'repeats a stored finding with the symptom "%s"',
     (symptom) => {
-      const violations = judge(recordOf(leakIn(['Union'], puller('select'))));
-      expect(violations.map((one) => hasSymptomOf(one, { kind: 'leak', symptom }))).toEqual([true]);
+      const record = recordOf(leakIn(['Union'], puller('select')));
+      const names = judge(record).flatMap((violation) => formerNames(violation, record));
+      expect(names.some((name) => hasSymptomOf(name, { kind: 'leak', symptom }))).toBe(true);
     },
   );
 });

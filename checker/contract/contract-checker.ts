@@ -3,6 +3,7 @@ import { firstReleaseWith, listsSessionTrackers } from '../../base/releases.ts';
 import { formatSize } from '../../base/size.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import { CheckGuard } from '../../rules/guard.ts';
+import type { SignatureParts } from '../../rules/identity.ts';
 import { say } from '../../rules/message.ts';
 import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
@@ -119,6 +120,8 @@ export interface Uptime {
 export interface Expectations {
   /** Signatures that are shown, but do not fail a run. */
   readonly expectedFindings?: readonly string[] | undefined;
+  /** The other signatures under which `expectedFindings` may list a violation. */
+  readonly aliasesOf?: (violation: ContractViolation, record: ExecutionRecord) => SignatureParts[];
   /** Whether the quota panic of TiDB issue 32624 is accepted. */
   readonly expectsKnownPanic?: boolean | undefined;
   /** As the server reports it. */
@@ -171,11 +174,15 @@ export class ContractChecker {
     this.indexAlarms.add(record, atUs);
     const isAccepted = ({ symptom }: ContractViolation): boolean =>
       this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
+    const withAliases = (violation: ContractViolation): ContractViolation => {
+      const aliases = this.expectations.aliasesOf?.(violation, record);
+      return aliases ? { ...violation, aliases } : violation;
+    };
     const named = (violation: ContractViolation): ContractViolation =>
-      this.groups.named(violation, record);
+      this.groups.named(withAliases(violation), record);
     const judged = judge(
       record,
-      (violation) => isAccepted(violation) || this.groups.expects(violation, record),
+      (violation) => isAccepted(violation) || this.groups.expects(withAliases(violation), record),
       this.expectations.version,
     ).map(named);
     const violations = judged.filter((violation) => !isAccepted(violation));

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { formerNames } from '../../runner/signatures/former-names.ts';
 import { RunContract } from '../quota/run-contract.ts';
 import type { ExecutionRecord, LoggedPanic } from './execution.ts';
 
@@ -18,7 +19,7 @@ const NESTED = { operators: ['HashAgg', 'Sort'] };
 const LEAK = { leakedFiles: 1 };
 
 function summaryOf(all: readonly Seen[], expectedFindings: readonly string[] = []) {
-  const contract = new RunContract({ expectedFindings });
+  const contract = new RunContract({ expectedFindings, aliasesOf: formerNames });
   for (const [at, seen] of all.entries()) contract.observe({ ...SPILLED, ...seen }, at, at);
   return contract.summary(undefined);
 }

@@ -19,13 +19,7 @@ import {
 import { suspectsAmong } from './operators.ts';
 import { hasValueOf } from './panics.ts';
 import { isPlainSql, withSavedRows } from './scenario.ts';
-import {
-  folderNameOf,
-  formerParts,
-  signatureOf,
-  sufficientParts,
-  sufficientSignatures,
-} from './signature.ts';
+import { folderNameOf, signatureOf, sufficientParts, sufficientSignatures } from './signature.ts';
 import type { TidbDefect } from './tidb-defects.ts';
 
 interface Example {
@@ -82,7 +76,7 @@ export class FindingGroups {
     if (!hasStacks || this.isExpected(signatureOf(violation))) return violation;
     const { operators = [], spilledBy = [] } = record;
     const name =
-      formerParts(violation).find((parts) => this.isExpected(signatureOf(parts))) ??
+      violation.aliases?.find((parts) => this.isExpected(signatureOf(parts))) ??
       knownUnclosedInput(violation, this.exampleOf(violation, record), [
         ...operators,
         ...spilledBy,
@@ -232,7 +226,8 @@ export class FindingGroups {
   }
 
   private expectedNameOf(violation: ContractViolation): string | undefined {
-    const names = [...sufficientSignatures(violation), ...formerParts(violation).map(signatureOf)];
+    const { aliases = [] } = violation;
+    const names = [...sufficientSignatures(violation), ...aliases.map(signatureOf)];
     return names.find((signature) => this.isExpected(signature));
   }
 
@@ -270,9 +265,9 @@ export class FindingGroups {
 
 /** The parts of a signature that `resolve` has chosen for a violation. */
 function partsNamed(signature: string, violation: ContractViolation): SignatureParts {
-  const { suspects = [] } = violation;
+  const { suspects = [], aliases = [] } = violation;
   const alone = suspects.map((operator) => ({ ...violation, suspects: [operator] }));
-  return [violation, ...alone, ...formerParts(violation)]
+  return [violation, ...alone, ...aliases]
     .flatMap(sufficientParts)
     .find((parts) => signatureOf(parts) === signature) as SignatureParts;
 }

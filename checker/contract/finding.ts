@@ -19,16 +19,11 @@ export type ContractRule =
   | 'servers.stayed-up'
   | 'servers.no-alarm';
 
-/** The parts of another signature of a violation. Without a kind, it has the violation's. */
-type FormerName = Pick<SignatureParts, 'symptom' | 'suspects'> & {
-  readonly kind?: FindingKind;
-};
-
 /** One way in which an execution broke the contract, or a server failed. */
 export interface ContractViolation extends SignatureParts {
   readonly rule: ContractRule;
-  /** Other names of the same cause, which stored findings and `expected-findings` may have. */
-  readonly former?: readonly FormerName[];
+  /** Other signatures under which it can be expected. The judge gives it none. */
+  readonly aliases?: readonly SignatureParts[] | undefined;
   /** Of a leak: the symptoms of smaller leaks that its cause explains too. */
   readonly includes?: readonly string[];
   readonly expected: string;

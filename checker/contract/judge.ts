@@ -28,13 +28,7 @@ import { codeOf, isRuntimeError, lacksType, quotaEnding } from '../errors/errors
 import { isClusterError, symptomsOfError } from '../errors/symptoms.ts';
 import { accountingViolations } from './accounting.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
-import {
-  closesOperator,
-  hungStack,
-  stuckFrames,
-  unclosedOwners,
-  waitsForReader,
-} from './blocked-goroutines.ts';
+import { hungStack, stuckFrames, unclosedOwners, waitsForReader } from './blocked-goroutines.ts';
 import { degradation } from './degradation.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractViolation, type IsExpected, PARTIAL_WRITE, worstFirst } from './finding.ts';
@@ -127,15 +121,13 @@ function wrongResult(record: ExecutionRecord): ContractViolation | undefined {
       observed: `the statement and an equivalent query returned different results: ${difference}`,
     };
   }
-  const symptomOf = (losesRows: boolean): string => (losesRows ? MISSING_ROWS : DIFFERENT_ROWS);
-  const former = { symptom: symptomOf(rows < referenceRows), suspects: suspectsOf(record) };
-  const suspects = attribution?.operators ?? former.suspects;
+  const losesRows = attribution?.losesRows ?? rows < referenceRows;
+  const suspects = attribution?.operators ?? suspectsOf(record);
   return {
     ...facts,
-    symptom: symptomOf(attribution?.losesRows ?? rows < referenceRows),
+    symptom: losesRows ? MISSING_ROWS : DIFFERENT_ROWS,
     suspects,
     triggers: triggersOf(record, suspects),
-    ...(suspects.every((name) => former.suspects.includes(name)) && { former: [former] }),
     expected: 'the same result as with ample memory, or an error',
     observed: `the statement returned a different result: ${difference}`,
     caveat: resultCaveat,
@@ -225,19 +217,13 @@ function hang(record: ExecutionRecord): ContractViolation | undefined {
     expected: 'a result, a cancellation, or an end after KILL',
     observed: `the statement never ended: ${error}`,
   } as const;
-  const withoutStack = { symptom: 'KILL has no effect', suspects: suspectsOf(record) };
   const loop = topFrame(spinning ?? '');
   if (spinning !== undefined && loop !== undefined)
-    return { ...facts, symptom: loop, stack: spinning, former: [withoutStack] };
+    return { ...facts, symptom: loop, stack: spinning };
   const frame = topFrame(hungStack(blocked) ?? '');
-  const outer = [blocked[0], blocked.find(closesOperator)].flatMap(
-    (one) => topFrame(one ?? '') ?? [],
-  );
-  return {
-    ...facts,
-    ...(frame === undefined ? withoutStack : { symptom: frame, stack: blocked.join('\n\n') }),
-    former: outer.map((symptom) => ({ symptom })),
-  };
+  return frame === undefined
+    ? { ...facts, symptom: 'KILL has no effect', suspects: suspectsOf(record) }
+    : { ...facts, symptom: frame, stack: blocked.join('\n\n') };
 }
 
 /** Longer than a lock wait, which is the longest that a healthy simulated statement is idle. */
@@ -267,7 +253,7 @@ function stall(record: ExecutionRecord): ContractViolation | undefined {
     const reader = blocked.find(waitsForReader);
     if (reader === undefined) return stalled;
     const symptom = `${facts.symptom} at ${topFrame(reader)}`;
-    return { ...stalled, symptom, suspects: [], former: [{ symptom: facts.symptom, suspects }] };
+    return { ...stalled, symptom, suspects: [] };
   }
   const secondsUntilKill = seconds - (record.secondsAfterKill ?? 0);
   if ((idleSeconds ?? secondsUntilKill) <= MAX_IDLE_SECONDS) return undefined;
@@ -287,12 +273,12 @@ function leaks(record: ExecutionRecord): ContractViolation[] {
   if (ending === 'hung' || excuse?.symptom === 'lost connection') return [];
   const violations: ContractViolation[] = [];
   if (leakedFiles > 0) {
-    const all = { symptom: 'temporary files', suspects: suspectsOf(record) };
+    const suspects = suspectsOf(record);
     violations.push({
       kind: 'leak',
       rule: 'quota.no-leak.files',
-      ...all,
-      ...(record.leaksOnlyChunks && { suspects: chunkWritersAmong(all.suspects), former: [all] }),
+      symptom: 'temporary files',
+      suspects: record.leaksOnlyChunks ? chunkWritersAmong(suspects) : suspects,
       expected: 'no temporary file remains after the statement',
       observed: `the statement leaked ${counted(leakedFiles, 'temporary file')}`,
     });
@@ -306,11 +292,11 @@ function leaks(record: ExecutionRecord): ContractViolation[] {
       observed: `the statement left ${counted(record.leakedWorkers, 'coprocessor worker')} running`,
     });
   }
-  return stacks.length > 0 ? [...violations, leakedGoroutines(record, stacks)] : violations;
+  return stacks.length > 0 ? [...violations, leakedGoroutines(stacks)] : violations;
 }
 
 /** The stacks do not show which operator has left its input open, so they name only that input. */
-function leakedGoroutines(record: ExecutionRecord, stacks: readonly string[]): ContractViolation {
+function leakedGoroutines(stacks: readonly string[]): ContractViolation {
   const facts = {
     kind: 'leak',
     rule: 'quota.no-leak.goroutines',
@@ -318,22 +304,16 @@ function leakedGoroutines(record: ExecutionRecord, stacks: readonly string[]): C
     stack: stacks.join('\n\n'),
   } as const;
   const frames = stuckFrames(stacks);
-  const byFrame = frames.map((frame) => ({ symptom: `${GOROUTINES} at ${frame}` }));
+  const byFrame = frames.map((frame) => `${GOROUTINES} at ${frame}`);
   const [owner, ...above] = unclosedOwners(stacks);
   if (owner === undefined) {
     const observed = `the statement left goroutines that stay blocked in ${frames[0] ?? 'TiDB'}`;
-    return { ...facts, symptom: byFrame[0]?.symptom ?? GOROUTINES, former: byFrame, observed };
+    return { ...facts, symptom: byFrame[0] ?? GOROUTINES, observed };
   }
-  const suspects = suspectsOf(record);
-  const byPlan = [suspects, ...suspects.map((operator) => [operator])];
   return {
     ...facts,
     symptom: `${GOROUTINES} of ${owner}`,
-    former: [...byPlan.map((names) => ({ symptom: GOROUTINES, suspects: names })), ...byFrame],
-    includes: [
-      ...above.map((one) => `${GOROUTINES} of ${one}`),
-      ...byFrame.map((one) => one.symptom),
-    ],
+    includes: [...above.map((one) => `${GOROUTINES} of ${one}`), ...byFrame],
     observed: `the statement never closed a part of its plan: the workers of ${owner} stay blocked`,
   };
 }
@@ -367,7 +347,6 @@ function unenforcedQuota(record: ExecutionRecord): ContractViolation | undefined
     rule: 'quota.enforced',
     symptom: 'not cancelled',
     suspects: spillActionsAmong(record.operators, record.spilledBy),
-    former: [{ symptom: 'not cancelled', suspects: suspectsOf(record) }],
     expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(record))}`,
     observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
     caveat: record.peakCaveat,
@@ -425,7 +404,6 @@ function wrongError(record: ExecutionRecord): ContractViolation | undefined {
     rule: 'quota.clean-cancel',
     // Go's contexts have two errors, and the code that lets one through lets both.
     symptom: symptomOfText(error.replace('context deadline exceeded', 'context canceled')),
-    former: [{ symptom: symptomOfText(error) }],
     expected: `a result, or the error of a memory limit${code ? `, or ${code} for the ${event}` : ''}`,
     observed: `the statement failed with error ${error}`,
     caveat: errorCaveat,

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { formerNames } from '../../runner/signatures/former-names.ts';
+import { UNATTRIBUTED } from './execution.ts';
 import type { ContractViolation } from './finding.ts';
 import { panicViolation } from './panics.ts';
-import { hasSymptomOf } from './signature.ts';
 
 const TWICE = 'close of closed channel';
 const SORT = '/sortexec.(*SortExec).Close';
@@ -28,9 +29,9 @@ test.each([SORT, '/join.(*HashJoinV2Exec).Close'])(
 
 test('the stored signature of an operator that was closed twice still matches', () => {
   const violation = violationOf(TWICE, SORT, AGGREGATION, OPENING);
-  expect(
-    hasSymptomOf(violation, { kind: 'worker panic', symptom: 'sortexec.SortExec.Close' }),
-  ).toBe(true);
+  expect(formerNames(violation, UNATTRIBUTED)).toEqual([
+    { kind: 'worker panic', symptom: 'sortexec.SortExec.Close' },
+  ]);
 });
 
 test.each([

@@ -42,9 +42,7 @@ function violationOn(
     const violation = { ...facts, kind: 'session panic', observed } as const;
     // Any step of the planner may be the one that exceeds the quota.
     const isOfPrepare = isIntendedPanic(value) && stack.includes('(*PrepareExec).Next');
-    return isOfPrepare
-      ? { ...violation, symptom: CANCELLED_PREPARE, former: [{ symptom }] }
-      : violation;
+    return isOfPrepare ? { ...violation, symptom: CANCELLED_PREPARE } : violation;
   }
   // Some recover sites log only the stack.
   const isCancellation =
@@ -52,9 +50,7 @@ function violationOn(
   if (isCancellation) return undefined;
   const violation = { ...facts, kind: 'worker panic', observed: `${message}${quoted}` } as const;
   const closer = value.includes('close of closed channel') ? repeatedCloser(stack) : undefined;
-  return closer === undefined
-    ? violation
-    : { ...violation, symptom: closer, former: [{ symptom }] };
+  return closer === undefined ? violation : { ...violation, symptom: closer };
 }
 
 /**
@@ -116,16 +112,15 @@ function crashSymptom({
   value,
   stack,
   location,
-}: LoggedPanic): Pick<ContractViolation, 'symptom' | 'former'> {
+}: LoggedPanic): Pick<ContractViolation, 'symptom'> {
   // A recursion in shared code, such as the memory tracker, fills the stack and hides its caller.
   const recursion = value.includes('stack overflow') ? frameName(tidbFrames(stack)[0]) : undefined;
   const frame = topFrame(stack) ?? recursion;
   if (frame !== undefined) return { symptom: frame };
   const place = location?.split('/').slice(-2).join('/') ?? topClusterFrame(stack);
-  const text = symptomOfText(value || message);
-  if (place === undefined) return { symptom: text };
+  if (place === undefined) return { symptom: symptomOfText(value || message) };
   const withoutKeys = symptomOfText(value.replaceAll(/\b[\dA-F]{8,}\b/gi, 'N'));
-  return { symptom: `${place} ${withoutKeys}`, former: [{ symptom: text }] };
+  return { symptom: `${place} ${withoutKeys}` };
 }
 
 /** A quota error without the advice and the connection id that follow its first sentence. */

@@ -4,7 +4,6 @@
  */
 
 import type { SignatureParts } from '../../rules/identity.ts';
-import type { ContractViolation } from './finding.ts';
 
 export const MISSING_ROWS = 'missing rows';
 export const DIFFERENT_ROWS = 'different rows';
@@ -62,22 +61,9 @@ function subsetsOf(items: readonly string[]): string[][] {
 }
 
 /** Whether a violation is that of a signature. For one statement, no operators are compared. */
-export function hasSymptomOf(
-  violation: SignatureParts & Pick<ContractViolation, 'former'>,
-  parts: SignatureParts,
-): boolean {
+export function hasSymptomOf(violation: SignatureParts, parts: SignatureParts): boolean {
   const isOfRows = [violation, parts].every(({ symptom }) => ROW_SYMPTOMS.includes(symptom));
-  return [violation, ...formerParts(violation)].some(
-    ({ kind, symptom }) => kind === parts.kind && (isOfRows || symptom === parts.symptom),
-  );
-}
-
-/** The other signatures of a violation. */
-export function formerParts({
-  kind,
-  former = [],
-}: Pick<ContractViolation, 'kind' | 'former'>): SignatureParts[] {
-  return former.map((name) => ({ kind, ...name }));
+  return violation.kind === parts.kind && (isOfRows || violation.symptom === parts.symptom);
 }
 
 const NAME_CHARACTERS = 100;

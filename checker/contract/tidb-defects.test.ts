@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { failsOnlyForKnownDefects, findingsLines } from '../../reports/bug-report/findings-text.ts';
+import { formerNames } from '../../runner/signatures/former-names.ts';
 import { ContractChecker } from './contract-checker.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { briefFinding, KNOWN_DEFECTS } from './finding.ts';
@@ -33,7 +34,11 @@ function leakIn(operator: string): Seen {
 }
 
 function resultOn(version: string, seen: Seen, expected: string = KNOWN_DEFECTS) {
-  const checker = new ContractChecker({ expectedFindings: [expected], version: `TiDB ${version}` });
+  const checker = new ContractChecker({
+    expectedFindings: [expected],
+    aliasesOf: formerNames,
+    version: `TiDB ${version}`,
+  });
   checker.add({ sql: 'SELECT a FROM t', quotaBytes: MIB, ending: 'failed', ...seen }, 1);
   const findings = markKnownDefects(checker.groups.findings()).map(briefFinding);
   expect(findings).toHaveLength(1);

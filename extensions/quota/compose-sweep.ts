@@ -12,6 +12,7 @@ import { checkSweep } from '../../checker/quota/sweep-checks.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { shortened } from '../../reports/terminal/terminal.ts';
 import { formatAddress } from '../../runner/settings/address.ts';
+import { formerNames } from '../../runner/signatures/former-names.ts';
 import type { SweepRecord } from './query-runner.ts';
 import type { QuotaFlags } from './quota-options.ts';
 import { quotaWithoutSpill, sufficientQuota } from './quota-steps.ts';
@@ -38,6 +39,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     alarms: loggedAlarms(sweep),
     version: target.version,
     expectedFindings: request.settings.expectedFindings,
+    aliasesOf: formerNames,
     nondeterminism: request.settings.isDeterministic
       ? { constructs: [], affectsRowCount: false }
       : target.nondeterminism,

@@ -21,6 +21,7 @@ import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
 import { entryOf, isListed } from '../signatures/entry.ts';
+import { formerNames } from '../signatures/former-names.ts';
 import { identify } from '../signatures/signature.ts';
 import { acceptExpected, hasExpected, markCutShort, withExpected } from './expected-violations.ts';
 import type { PhasesInput, PhasesResult } from './input-and-result.ts';
@@ -176,7 +177,7 @@ export abstract class RunChecker {
 
   protected judgeRecords(): void {
     for (const { record, fromUs, untilUs } of this.input.reports?.records.splice(0) ?? []) {
-      this.contract ??= new RunContract(this.input);
+      this.contract ??= new RunContract({ ...this.input, aliasesOf: formerNames });
       this.contract.observe(record, fromUs, untilUs);
     }
   }

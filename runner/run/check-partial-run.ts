@@ -20,6 +20,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
+import { formerNames } from '../signatures/former-names.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { LogSample } from '../store/log-sample.ts';
 import { PartialHistory } from '../store/partial-history.ts';
@@ -144,6 +145,7 @@ async function checkHistory(
   const quota = new RunContract({
     version: latestReport(folder)?.summary.profile,
     expectedFindings,
+    aliasesOf: formerNames,
     expectsKnownPanic: memory.knownPanic === 'expect',
   });
   let simulatedUs = 0;

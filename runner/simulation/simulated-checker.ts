@@ -33,6 +33,7 @@ import { withCircumstance } from '../phases/circumstance.ts';
 import { markCutShort, matcherOf } from '../phases/expected-violations.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
+import { formerNames } from '../signatures/former-names.ts';
 import { composeScene } from './compose-scene.ts';
 
 /** The checks are evaluated after this many events, which take a fraction of a wall second. */
@@ -65,7 +66,7 @@ export class SimulatedChecker extends RunChecker {
     cluster.memory().copyEventsTo(this.quota.pending);
     this.nodes = new NodeChecker({ version });
     cluster.memory().watchNodes(this.nodes.observe);
-    this.contract = input.server && new RunContract(input);
+    this.contract = input.server && new RunContract({ ...input, aliasesOf: formerNames });
     this.isExpected = matcherOf(input.expectedFindings);
     cluster.tolerate(this.isExpected);
   }

@@ -14,6 +14,7 @@ import { hasGlobalQuota, isRepeatable } from '../../../checker/contract/scenario
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
 import type { Repro } from '../../../reports/bug-report/repro-steps.ts';
 import type { ServerOptions } from '../../../runner/settings/options.ts';
+import { formerNames } from '../../../runner/signatures/former-names.ts';
 import { assertHasQuota } from '../connect/server-info.ts';
 import { OwnAccess } from '../observe/contract/own-access.ts';
 import type { RealAccess } from '../observe/contract/real-access.ts';
@@ -209,7 +210,7 @@ export class FindingRepeater {
         break;
       }
       const problems = judge(record, undefined, this.world.version.name);
-      const exact = problems.find((problem) => hasSymptomOf(problem, original.parts));
+      const exact = problems.find((problem) => repeats(problem, record, original));
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
       if (same !== undefined && rate.failed++ === 0) {
@@ -240,7 +241,7 @@ export class FindingRepeater {
     const differingValues = await this.runner.differingValues(baseline).catch(ignoreFailure);
     if (differingValues === undefined) return finding;
     const violations = judge({ ...example, differingValues });
-    const { observed } = violations.find((one) => hasSymptomOf(one, finding.parts)) ?? finding;
+    const { observed } = violations.find((one) => repeats(one, example, finding)) ?? finding;
     return { ...finding, observed };
   }
 
@@ -318,4 +319,13 @@ export class FindingRepeater {
 function mayFillStorage({ scenario, ending, leakedFiles = 0 }: ExecutionRecord): boolean {
   const bytes = scenario?.server?.tmpStorageQuotaBytes ?? 0;
   return bytes > NO_STORAGE_BYTES && (ending === 'hung' || leakedFiles > 0);
+}
+
+/** A stored or expected finding may have the name that an earlier release gave it. */
+function repeats(
+  violation: ContractViolation,
+  record: ExecutionRecord,
+  { parts }: ContractFinding,
+): boolean {
+  return [violation, ...formerNames(violation, record)].some((name) => hasSymptomOf(name, parts));
 }

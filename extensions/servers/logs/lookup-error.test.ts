@@ -1,9 +1,11 @@
 /** Error 8133, from TiDB's log and a client's response to the verdict after the final audit. */
+
 import { expect, test } from 'vitest';
 import { type ExecutionRecord, UNATTRIBUTED } from '../../../checker/contract/execution.ts';
 import { harmOfFinding, KNOWN_DEFECTS } from '../../../checker/contract/finding.ts';
 import { RunContract } from '../../../checker/quota/run-contract.ts';
 import { consistentTables, type ServerAudit } from '../../../checker/truth/server-audit.ts';
+import { formerNames } from '../../../runner/signatures/former-names.ts';
 import { entryLine, logOf } from '../testing/sample-logs.ts';
 
 const MESSAGE = 'data inconsistency in table: t, index: PRIMARY, index-count:1 != record-count:0';
@@ -34,7 +36,11 @@ function findingsOf(changes: Partial<typeof TRACED>): string[] {
     ),
     entryLine('command dispatched failed', `[err="[executor:8133]${MESSAGE}"]`),
   ]);
-  const contract = new RunContract({ expectedFindings: [entry], version: 'TiDB v8.5.3' });
+  const contract = new RunContract({
+    expectedFindings: [entry],
+    aliasesOf: formerNames,
+    version: 'TiDB v8.5.3',
+  });
   contract.observe({ ...UNATTRIBUTED, sql: 'DELETE FROM t WHERE id = 2', ...client }, 1, 1);
   for (const alarm of log.take('alarm')) contract.observe({ ...UNATTRIBUTED, alarm }, 2, 2);
   // A run concludes again after its servers have stopped.

@@ -25,6 +25,7 @@ import { Interrupted } from '../../../runner/phases/interrupted.ts';
 import type { CompareRequest, CompareWithBase } from '../../../runner/run/open-run.ts';
 import { isCutOff } from '../../../runner/run/time-limit.ts';
 import { entryOf } from '../../../runner/signatures/entry.ts';
+import { formerNames } from '../../../runner/signatures/former-names.ts';
 import { coverageOfChange } from '../change/change-coverage.ts';
 import { changeBetween } from '../change/checkout.ts';
 import type { CoverageFolder } from '../process/coverage-folder.ts';
@@ -240,7 +241,11 @@ class Comparison {
     const { request, samples, result } = this;
     const { expectedFindings } = request.options;
     const { build, base } = this.input.builds;
-    const checker = new ContractChecker({ expectedFindings, version: this.input.version });
+    const checker = new ContractChecker({
+      expectedFindings,
+      aliasesOf: formerNames,
+      version: this.input.version,
+    });
     this.compared = await findDegradations(samples.healthyStatements, {
       pairs,
       leftUs: () => leftUs(checker.findings().filter(({ isExpected }) => !isExpected).length),

@@ -10,6 +10,7 @@ import { LineCounts, linesOfAny } from '../../../checker/contract/line-counts.ts
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { signatureOf, sufficientSignatures } from '../../../checker/contract/signature.ts';
+import { formerNames } from '../../../runner/signatures/former-names.ts';
 import type { Needs } from './same-defect.ts';
 
 /** The bounds on what is kept, so that it does not grow with the run. */
@@ -132,11 +133,9 @@ export class SearchSamples {
     return [...this.examples.values()]
       .flatMap((kept) => [...kept.values()])
       .filter(
-        ({ violation }) =>
+        ({ violation, record }) =>
           sufficientSignatures(violation).includes(signature) ||
-          violation.former?.some(
-            (name) => signatureOf({ kind: violation.kind, ...name }) === signature,
-          ) ||
+          formerNames(violation, record).map(signatureOf).includes(signature) ||
           alsoSeenAs.includes(signatureOf(violation)),
       );
   }

@@ -17,6 +17,7 @@ import { isOfTimestamps } from '../../../rules/catalogue/timestamps.ts';
 import { CheckGuard } from '../../../rules/guard.ts';
 import type { PhasesInput, PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../../../runner/phases/run-checker.ts';
+import { formerNames } from '../../../runner/signatures/former-names.ts';
 import type { VerificationWatch } from '../observe/ledger/verification-watch.ts';
 import type { MemoryWatch } from '../observe/memory/index.ts';
 import type { RealWorld } from '../observe/real-world.ts';
@@ -37,7 +38,7 @@ export class RealChecker extends RunChecker {
     private readonly memory: MemoryWatch | undefined,
   ) {
     super(input, schemaLog, Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0));
-    this.contract = new RunContract(input);
+    this.contract = new RunContract({ ...input, aliasesOf: formerNames });
     this.contract.loggedActions = memory?.actions.claim;
     this.contract.onExplained = (...execution) => input.reports?.errors.explainedBy(...execution);
   }
