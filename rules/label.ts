@@ -19,6 +19,8 @@ export interface Label {
   readonly isCutShort?: true;
   /** Present if it has the same defect as another regression: the name of that finding. */
   readonly partOf?: string;
+  /** The changed line that its statements need, or that its stack has, as `file:line`. */
+  readonly changedLine?: string;
   /** The evidence, as a clause. */
   readonly reason: string;
 }

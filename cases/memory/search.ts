@@ -164,7 +164,7 @@ export class MemorySearch extends CaseClient {
       count: (value) =>
         this.record({ f: SCRIPT_COUNTS, outcome: 'ok', value, invokedAtUs: ctx.nowUs() }),
       recover: async (hasFailed) => {
-        if (!hasFailed && this.damage.excess === undefined) return;
+        if (!hasFailed && this.damage.excess === undefined && !this.damage.slowsDumps) return;
         runner.tables.reset();
         this.damage = new Damage();
         await ctx.sleepUs(RETRY_US);

@@ -9,6 +9,7 @@ import type { FindingOrigin } from '../model/finding-origin.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { oneLine } from '../terminal/terminal.ts';
 import { describeLabel } from '../wording/base-answer.ts';
+import { comparedLines } from './compared-lines.ts';
 
 /** `3 findings: 2 new, 1 expected, worst first`. */
 export function findingsHeading(findings: readonly BriefFinding[]): string {
@@ -16,9 +17,6 @@ export function findingsHeading(findings: readonly BriefFinding[]): string {
   const unexpected = findings.filter(({ isExpected }) => !isExpected);
   const known = knownAmong(findings);
   const all = counted(findings.length, 'finding');
-  // The first line of the result has counted the labels.
-  if (findings.some(({ label }) => label))
-    return findings.length > 1 ? `${all}, those that fail first` : all;
   const order = known === 0 ? ', worst first' : known < findings.length ? ', the others first' : '';
   if (expected.length === 0)
     return `${all}${known === 0 ? '' : `, ${known} known in TiDB`}${order}`;
@@ -38,8 +36,10 @@ function groupText(findings: readonly BriefFinding[], name: string): string {
 }
 
 /** A line for each finding, for the terminal; none without findings. */
-export function findingsLines(findings: readonly BriefFinding[] = []): string[] {
+export function findingsLines(findings: readonly BriefFinding[] = [], isVerbose = false): string[] {
   if (findings.length === 0) return [];
+  const isCompared = findings.some(({ label }) => label);
+  if (isCompared && !isVerbose) return comparedLines(findings);
   const lines = findings.map(
     ({ signature, count: times, rate, isExpected, label, knownDefect, regression }) => {
       const standing = isExpected ? 'expected' : rate && `repeats ${rate.failed} of ${rate.of}`;
@@ -52,7 +52,8 @@ export function findingsLines(findings: readonly BriefFinding[] = []): string[] 
       return `${count(times).padStart(6)}× ${oneLine(signature)}${remark}`;
     },
   );
-  return [`${findingsHeading(findings)}:`, ...lines];
+  const heading = isCompared ? counted(findings.length, 'finding') : findingsHeading(findings);
+  return [`${heading}:`, ...lines];
 }
 
 /** The line that points to the files of the findings. */

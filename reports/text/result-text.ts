@@ -63,7 +63,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     head,
     ...failureLines(shown, options),
     notes.map((line) => line && prose(line)),
-    findingsLines(summary.findings).map((line) => fitted(options, line)),
+    findingsLines(summary.findings, options.verbose).map((line) => fitted(options, line)),
     rowLines([...rowsOfRun(report), time], options),
     closingLines(report, options, blocks[0]?.command),
   );
@@ -78,7 +78,7 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
   return [
     ...(failsOnlyForKnownDefects(summary)
       ? [prose(EXPECT_KNOWN_DEFECTS)]
-      : acceptLines(summary, options)),
+      : offerLines(summary, options)),
     ...gapsOf(report).map((text) => prose(`not checked: ${text}`)),
     Boolean(summary.findings?.length) &&
       !running &&
@@ -88,6 +88,11 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
     summary.report !== '' && `report: ${summary.report}`,
     ...steps.map(({ purpose, command }) => commandLines(purpose, command, options)),
   ];
+}
+
+/** The usual answer to a regression is to fix the change, so only `verbose` offers to accept one. */
+function offerLines(summary: RunReport['summary'], options: TextOptions): string[] {
+  return summary.base && !options.verbose ? [] : acceptLines(summary, options);
 }
 
 /** For the worst regression. The bug report of each finding has its own commands. */

@@ -17,7 +17,7 @@ function leakIn(operator: string, name: Label['name']): Violation {
   });
 }
 
-test('a soak lists findings by signature, and those that pass with one folder', () => {
+test('a soak lists the findings that fail it, and the others only as details', () => {
   const findings = [
     leakIn('Sort', 'regression'),
     leakIn('TopN', 'inherited'),
@@ -25,10 +25,12 @@ test('a soak lists findings by signature, and those that pass with one folder', 
   ];
   const labels = findings.map(({ label }) => label);
   const [row] = baseRows(comparisonOf(BUILDS, labels, false), findings, 'soak');
-  expect(row?.foldedAs).toBe('3 labelled findings');
+  expect(row?.foldedAs).toBe('1 failure');
   expect(row?.lines.slice(1)).toEqual([
     'leak: goroutines in Sort in seed 1 (regression: its rates)',
     'bug report: soak/runs/1/findings/leak-goroutines-in-sort/issue.md',
+  ]);
+  expect(row?.details).toEqual([
     'leak: goroutines in TopN in seed 1 (inherited: its rates)',
     'leak: goroutines in HashAgg in seed 1 (unconfirmed: its rates)',
     'bug reports: soak/runs/1/findings',

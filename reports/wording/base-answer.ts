@@ -89,10 +89,9 @@ function nameOfBase({ build, base }: ComparedBuilds): string {
   return isSameCommit ? base.path : (base.commit?.slice(0, SHORT_HASH) ?? base.path);
 }
 
-/** `regression: failed 5 of 5 times on the build, …; chance of a false alarm at most 1 %`. */
-export function describeLabel({ name, reason, chance }: Label): string {
-  const bound = chance && `chance of a false alarm at most ${Math.ceil(chance * 100)} %`;
-  return joined([`${name}: ${reason}`, bound || ''], '; ');
+/** `regression: repeats 5 of 5 on the build, 0 of 16 on the base`. */
+export function describeLabel({ name, reason }: Label): string {
+  return `${name}: ${reason}`;
 }
 
 /**
@@ -110,14 +109,18 @@ export function baseRows(
     ? `${counted(statements, 'statement')} compared under falling quotas`
     : 'no statement compared under falling quotas';
   const labelled = others.filter((one): one is Labelled => one.label !== undefined);
-  const byReport = groupBy(labelled, (violation) => reportOf(violation, soakFolder));
-  const lines = [
-    `${base.path}; ${incomplete ?? compared}`,
-    ...[...byReport].flatMap(([path, own]) => [...own.map(labelLine), ...(path ? [path] : [])]),
-  ];
-  const foldedAs = labelled.length > 0 && counted(labelled.length, 'labelled finding');
+  const linesOf = (some: readonly Labelled[]): string[] =>
+    [...groupBy(some, (violation) => reportOf(violation, soakFolder))].flatMap(([path, own]) => [
+      ...own.map(labelLine),
+      ...(path ? [path] : []),
+    ]);
+  const isFailure = ({ label }: Labelled): boolean => label.fails && label.partOf === undefined;
+  const failures = labelled.filter(isFailure);
+  const lines = [`${base.path}; ${incomplete ?? compared}`, ...linesOf(failures)];
+  const foldedAs = failures.length > 0 && counted(failures.length, 'failure');
+  const details = linesOf(labelled.filter((one) => !isFailure(one)));
   return [
-    { name: 'base', lines, ...(foldedAs && { foldedAs }) },
+    { name: 'base', lines, ...(foldedAs && { foldedAs }), ...(details.length > 0 && { details }) },
     ...(newInherited.length > 0 ? [{ name: 'new in base', lines: newInherited }] : []),
     ...changeRows(comparison),
   ];

@@ -4,7 +4,8 @@ import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { BaseComparison } from '../model/base-comparison.ts';
 import type { ChangeCoverage } from '../model/change-coverage.ts';
 
-const FILES_LISTED = 20;
+/** A longer list than `lines` is among the details of the row. */
+const FILES_LISTED = { lines: 2, all: 20 };
 
 /** Undefined if some of the changed code ran, or if there is none. */
 export function untestedChange(coverage: ChangeCoverage | undefined): string | undefined {
@@ -15,7 +16,7 @@ export function untestedChange(coverage: ChangeCoverage | undefined): string | u
 }
 
 export function changeRows(comparison: BaseComparison): ResultRow[] {
-  const { coverage, whyNoCoverage } = comparison;
+  const { coverage, whyNoCoverage, aim, whyNoAim } = comparison;
   if (coverage === undefined)
     return whyNoCoverage ? [{ name: 'change', lines: [`not measured: ${whyNoCoverage}`] }] : [];
   const { ran, missed, files, lostProcesses } = coverage;
@@ -28,22 +29,25 @@ export function changeRows(comparison: BaseComparison): ResultRow[] {
     ran + missed === 0
       ? 'it has no changed line of Go that the build measures'
       : `${count(ran)} of ${counted(ran + missed, 'changed line')} ran`;
-  const more = listed.length - FILES_LISTED;
+  const shown = listed.length > FILES_LISTED.lines ? [] : listed;
+  const more = listed.length - FILES_LISTED.all;
   const lines = [
     total + (lostProcesses > 0 && missed > 0 ? lost : ''),
-    ...(ran > 0 ? aimLines(comparison) : []),
-    ...listed.slice(0, FILES_LISTED),
+    ...(ran > 0 && aim === undefined && whyNoAim
+      ? [`the search was not aimed at them: ${whyNoAim}`]
+      : []),
+    ...shown,
+  ];
+  const details = [
+    ...(ran > 0 && aim ? [describeAim(aim)] : []),
+    ...listed.slice(shown.length, FILES_LISTED.all),
     ...(more > 0 ? [`and ${counted(more, 'more file')}, which the JSON lists`] : []),
   ];
-  return [{ name: 'change', lines }];
+  return [{ name: 'change', lines, ...(details.length > 0 && { details }) }];
 }
 
-function aimLines({ aim, whyNoAim }: BaseComparison): string[] {
-  if (aim === undefined) return whyNoAim ? [`the search was not aimed at them: ${whyNoAim}`] : [];
-  const { reaching, compared } = aim;
-  return [
-    `${count(compared)} of ${counted(reaching, 'sampled statement')} that ran them also ran on the base`,
-  ];
+function describeAim({ reaching, compared }: NonNullable<BaseComparison['aim']>): string {
+  return `${count(compared)} of ${counted(reaching, 'sampled statement')} that ran them also ran on the base`;
 }
 
 /** `3-5,9` */

@@ -75,6 +75,16 @@ test('neither damage to data nor its cause is offered for acceptance, but a leak
   expect(acceptableOf(entries, violations)).toEqual({ acceptable: ['memory.baseline'] });
 });
 
+test('a wrong result that is a regression is not offered for acceptance', () => {
+  const [name, rate] = ['wrong-result-missing-rows-in-sort', { failed: 5, of: 5 }];
+  const label = { name: 'regression', fails: true, repeatedBy: 'script', reason: '' } as const;
+  const entry = 'wrong result: missing rows in Sort';
+  const offered = (more: object) =>
+    acceptableOf([entry], [sampleViolation(`quota.same-answer: ${name}`, more)]);
+  expect(offered({})).toEqual({ acceptable: [entry] });
+  expect(offered({ label: { ...label, build: rate, base: rate } })).toEqual({});
+});
+
 test.each(['inconsistency: failed assertion', 'wrong result: a failed statement changed rows'])(
   'the finding "%s" is not offered for acceptance',
   (entry) => expect(acceptableOf([entry], [])).toEqual({}),

@@ -1,6 +1,6 @@
 /**
  * Lost or corrupt data is never offered for `expected-findings`, and neither is a violation that
- * keeps a run from finishing. A user can still list both.
+ * keeps a run from finishing, or a wrong result that a change has caused. A user can still list them.
  */
 import { harmOf } from '../../checker/rows/catalogue.ts';
 import { canExplain } from '../../reports/failures/attribute.ts';
@@ -24,7 +24,10 @@ export function acceptableOf(
   const damage = violations.filter(({ harm, isExpected }) => harmsData(harm) && !isExpected);
   const mayHaveCaused = ([cause, ...others]: ViolationGroup): boolean =>
     damage.some((one) => [cause, ...others].includes(one) || canExplain(cause, one));
-  const withheld = groupFailures([violations]).filter(mayHaveCaused).flat().map(entryOf);
+  const withheld = [
+    ...groupFailures([violations]).filter(mayHaveCaused).flat(),
+    ...violations.filter(({ harm, label }) => harm === 'wrong answer' && label?.fails),
+  ].map(entryOf);
   const acceptable = unexpected.filter(
     (entry) =>
       !acceptsDataHarm(entry) &&

@@ -3,7 +3,7 @@
  *
  * A statement takes about a millisecond, and a look at the server's log and goroutines many more.
  * So that look comes after the whole climb. Only if it shows something is the climb repeated, with
- * a look after each execution, to learn the quota.
+ * a look after each execution, to learn the quota. `frequent-defects.ts` limits those repetitions.
  */
 
 import { beginsWith } from '../../../base/sql-text/kind.ts';
@@ -16,6 +16,7 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { ignoreFailure } from '../../shared/responses.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { planOf } from '../execute/scenario-runner.ts';
+import type { FrequentDefects } from './frequent-defects.ts';
 import { type ClimbStep, QuotaClimb, risingQuotas, type ScriptStatement } from './quota-climb.ts';
 import type { ScriptSession, ScriptSite } from './script-session.ts';
 
@@ -44,6 +45,13 @@ export interface PressureResult {
   readonly last: ExecutionRecord;
 }
 
+/** What the scripts of a run have learnt so far, on all its servers. */
+export interface ScriptKnowledge {
+  /** How many statements have run each changed line. */
+  readonly lineCounts: LineCounts;
+  readonly defects: FrequentDefects;
+}
+
 export class ScriptPressure {
   /** Whether a statement hangs or the server has died, so that only a restart helps. */
   isBroken = false;
@@ -53,13 +61,21 @@ export class ScriptPressure {
   constructor(
     private readonly session: ScriptSession,
     private readonly site: ScriptSite,
-    private readonly lineCounts: LineCounts,
+    private readonly known: ScriptKnowledge,
     private readonly isChanged: boolean,
   ) {}
+
+  /** Whether a statement should run without pressure, because it would only repeat a defect. */
+  spares(sql: string): Promise<boolean> {
+    return this.known.defects.spares(async () => operatorsIn(await this.planOf(sql)));
+  }
 
   /** Rejects if the server cannot be reached. */
   async apply(statement: ScriptStatement): Promise<PressureResult> {
     const { site } = this;
+    const { lineCounts, defects } = this.known;
+    const { observed } = await this.session.connect();
+    const fromUs = observed.nowUs();
     const { climb, connection } = await this.climb(statement);
     const last = climb.steps.at(-1) as ClimbStep;
     const aftermath = await site.server.aftermath(connection, last);
@@ -72,13 +88,21 @@ export class ScriptPressure {
     );
     const pressured = climb.steps.filter(({ result }) => result !== 'reference');
     const quotas = pressured.map(({ quotaBytes }) => quotaBytes);
-    const mayRepeat = hasEvidence && !climb.isSessionLost && aftermath.crash === undefined;
     await this.proceed(climb, statement, whole);
-    const again = mayRepeat ? await this.locate(statement, quotas) : [];
-    const isLocated = again.some((record) => judge(record).length > 0);
-    for (const record of [...records.slice(0, -1), ...(isLocated ? again : records.slice(-1))])
-      site.report(record);
+    let final = records.slice(-1);
+    if (hasEvidence && !climb.isSessionLost && aftermath.crash === undefined) {
+      const record = final[0] as ExecutionRecord;
+      if (defects.shouldLocate(record, lineCounts.rarest(linesOfAny(climb.steps)))) {
+        const again = await this.locate(statement, quotas);
+        if (again.some((one) => judge(one).length > 0)) final = again;
+      } else if (judge(last).length === 0) {
+        // Without its quota, the evidence would be a worse example than those that are known.
+        final = [brief(last)];
+      }
+    }
+    for (const record of [...records.slice(0, -1), ...final]) site.report(record);
     if (pressured.length > 0) this.statements++;
+    defects.learn(records, observed.nowUs() - fromUs, this.isBroken);
     return { executions: pressured.length, hasSucceeded: climb.hasSucceeded, last };
   }
 
@@ -87,7 +111,7 @@ export class ScriptPressure {
     { steps, hasSucceeded }: QuotaClimb,
     { sql, isWrite }: ScriptStatement,
   ): Pick<ExecutionRecord, 'scenario' | 'changedLines'> {
-    const { lineCounts } = this;
+    const { lineCounts } = this.known;
     const changedLines = linesOfAny(steps);
     lineCounts.add(changedLines);
     const line = lineCounts.rarest(changedLines);
@@ -133,7 +157,7 @@ export class ScriptPressure {
     );
     const growthOf = (): readonly [number, number] => {
       const lines = linesOfAny(climb.steps);
-      return lines ? GROWTH.byRarity[this.lineCounts.rarityOf(lines)] : GROWTH.usual;
+      return lines ? GROWTH.byRarity[this.known.lineCounts.rarityOf(lines)] : GROWTH.usual;
     };
     await climb.climb(again ?? risingQuotas(choices, growthOf));
     if (climb.isSessionLost) this.session.disconnect();
@@ -156,19 +180,8 @@ export class ScriptPressure {
     { sql, isWrite }: ScriptStatement,
   ): Promise<ExecutionRecord[]> {
     const isFlawed = steps.map((step) => judge(step).length > 0);
-    const brief = (step: ClimbStep): ExecutionRecord => ({
-      ...step,
-      sql: sql.slice(0, BRIEF_CHARACTERS),
-    });
     if (!isFlawed.includes(true)) return steps.map(brief);
-    const { settings } = this.session.history.stepsBefore(sql);
-    const plan = await this.site.tables
-      .withSession(async (session) => {
-        session.expectErrors?.();
-        for (const each of settings) await session.digest(each, 'text', 0);
-        return planOf(session, sql);
-      })
-      .catch((error: unknown) => ignoreFailure(error) ?? '');
+    const plan = await this.planOf(sql);
     return steps.map(({ contentsSql: contents, ...step }, at) => {
       if (!isFlawed[at]) return brief(step);
       // Its script shows the right rows first, and has to undo them.
@@ -180,6 +193,22 @@ export class ScriptPressure {
       return { ...step, plan, operators: operatorsIn(plan), scenario };
     });
   }
+
+  /** EXPLAIN runs in another session, so that the script sees no trace of it. Empty if it fails. */
+  private planOf(sql: string): Promise<string> {
+    const { settings } = this.session.history.stepsBefore(sql);
+    return this.site.tables
+      .withSession(async (session) => {
+        session.expectErrors?.();
+        for (const each of settings) await session.digest(each, 'text', 0);
+        return planOf(session, sql);
+      })
+      .catch((error: unknown) => ignoreFailure(error) ?? '');
+  }
+}
+
+function brief(step: ClimbStep): ExecutionRecord {
+  return { ...step, sql: step.sql.slice(0, BRIEF_CHARACTERS) };
 }
 
 function withAftermath(step: ClimbStep, aftermath: Aftermath): ClimbStep {

@@ -2,6 +2,7 @@ import { LineCounts } from '../../../checker/contract/line-counts.ts';
 import type { ScriptProgress } from '../../../checker/contract/script-counts.ts';
 import type { Choices } from '../../shared/choices.ts';
 import { ignoreFailure } from '../../shared/responses.ts';
+import { FrequentDefects } from './frequent-defects.ts';
 import type { SqlScript } from './parse-script.ts';
 import { ScriptRun } from './script-run.ts';
 import type { ScriptSite } from './script-session.ts';
@@ -25,8 +26,7 @@ export class ScriptQueue {
   private readonly best = new Map<SqlScript, ScriptProgress>();
   private readonly retries = new Map<SqlScript, number>();
   private isCounted = false;
-  /** How many of their statements have run each changed line. */
-  private readonly lineCounts = new LineCounts();
+  private readonly known = { lineCounts: new LineCounts(), defects: new FrequentDefects() };
 
   get isEmpty(): boolean {
     return this.due.length === 0;
@@ -35,6 +35,7 @@ export class ScriptQueue {
   add({ scripts, limitUs }: ScriptSet, choices: Choices): void {
     this.all = inRunningOrder(scripts, choices);
     this.isNamed = limitUs === undefined;
+    this.known.defects.maySpare = !this.isNamed;
     this.repeat();
   }
 
@@ -49,7 +50,7 @@ export class ScriptQueue {
     this.isCounted = true;
     while (!this.isEmpty && !job.isOver()) {
       const script = this.due.shift() as SqlScript;
-      const run = new ScriptRun(script, job, this.lineCounts);
+      const run = new ScriptRun(script, job, this.known);
       const progress = await run.run().catch(ignoreFailure);
       this.count(job, script, progress ?? { inPart: 1 });
       const retries = (this.retries.get(script) ?? 0) + Number(run.isDisturbed);

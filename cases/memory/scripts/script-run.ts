@@ -16,7 +16,6 @@ import { beginsWith, headOf, kindOf } from '../../../base/sql-text/kind.ts';
 import { definitionOf } from '../../../base/sql-text/tables.ts';
 import { contentOf, quotedName, quotedString } from '../../../base/sql-text/tokens.ts';
 import { UNATTRIBUTED } from '../../../checker/contract/execution.ts';
-import type { LineCounts } from '../../../checker/contract/line-counts.ts';
 import type { ScriptProgress } from '../../../checker/contract/script-counts.ts';
 import { codeOf } from '../../../checker/errors/errors.ts';
 import { failureText, ignoreFailure } from '../../shared/responses.ts';
@@ -24,7 +23,7 @@ import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { fillsTables, whyLeftOut } from './left-out.ts';
 import { isMysqltest, type ScriptFile, type SentStep, type SqlScript } from './parse-script.ts';
 import { type PostponedStatement, PostponedStatements } from './postponed-statements.ts';
-import { type PressureResult, ScriptPressure } from './script-pressure.ts';
+import { type PressureResult, type ScriptKnowledge, ScriptPressure } from './script-pressure.ts';
 import { ScriptSession, type ScriptSite } from './script-session.ts';
 import { ScriptTally } from './script-tally.ts';
 import { type StatementTraits, traitsOf, unfixesTime } from './statement-traits.ts';
@@ -62,10 +61,10 @@ export class ScriptRun {
   constructor(
     private readonly script: SqlScript,
     private readonly site: ScriptSite,
-    lineCounts: LineCounts,
+    known: ScriptKnowledge,
   ) {
     this.session = new ScriptSession(site.server);
-    this.pressure = new ScriptPressure(this.session, site, lineCounts, script.rank === 0);
+    this.pressure = new ScriptPressure(this.session, site, known, script.rank === 0);
     this.use = `USE ${quotedName(script.database)}`;
   }
 
@@ -178,6 +177,7 @@ export class ScriptRun {
       this.postponed.add({ sql, traits }, table.toLowerCase());
       return session.send(sql);
     }
+    if (await this.pressure.spares(sql)) return session.send(sql);
     const wasInTransaction = session.history.isInTransaction;
     const { hasSucceeded, last } = await this.press(sql, traits);
     if (hasSucceeded || this.pressure.isBroken) return undefined;
@@ -226,6 +226,7 @@ export class ScriptRun {
     const { session } = this;
     for (const { sql, traits } of statements) {
       if (!this.mayGoOn) return;
+      if (await this.pressure.spares(sql)) continue;
       if (session.history.isInTransaction) await session.send(ending);
       // An INSERT … SELECT may double its table each time, and any other write may cascade.
       const isUndone = traits.isAtomic && !(traits.isPlainInsert && ending === 'ROLLBACK');

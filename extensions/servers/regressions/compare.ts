@@ -34,7 +34,7 @@ import { type LabelledFinding, labelByScripts, type ScriptWork } from './by-scri
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
 import { isolatingStatements } from './isolating-statements.ts';
-import { rankOf, scriptsOf } from './label-order.ts';
+import { isKnown, rankerOf, scriptsOf } from './label-order.ts';
 import { labelledResult } from './labelled-result.ts';
 import { withOneFindingPerDefect } from './one-finding-per-defect.ts';
 import { repeatRun, violationsIn } from './repeat-run.ts';
@@ -45,7 +45,8 @@ import { withStackEvidence } from './stack-in-change.ts';
 
 /**
  * The comparison takes as long as the workload. It looks for degradations until the rest of that
- * time is needed for the labels: at least and at most these shares, and so much for each finding.
+ * time is needed for the labels: at least and at most these shares, and so much for each finding
+ * that is no known defect.
  */
 const FOR_LABELS = { leastShare: 0.2, mostShare: 0.6, eachUs: 25 * SECOND_US };
 
@@ -148,7 +149,7 @@ class Comparison {
       const finding = this.findings.get(entry);
       const isScript = finding !== undefined && isRepeatable(finding);
       const soFar = this.open.get(entry) ?? notRepeated(isScript ? 'script' : 'seed');
-      const reason = `${soFar.reason}; the time ended${isScript ? ': replay decides it' : ''}`;
+      const reason = `${soFar.reason}; the time ended`;
       this.setLabel(entry, byEntry.get(entry), { ...soFar, reason, isCutShort: true });
     }
   }
@@ -205,6 +206,7 @@ class Comparison {
     );
     // The comparison has as many servers as the search had, and at least one of each build.
     const count = Math.max(1, Math.floor(this.input.jobs / 2));
+    const unknown = due.filter((one) => !isKnown(one)).length;
     await usingPairs(
       count,
       request.options,
@@ -212,7 +214,7 @@ class Comparison {
       async (pairs) => {
         const leftUs = (candidates: number): number => {
           const { leastShare, mostShare, eachUs } = FOR_LABELS;
-          const neededUs = leastShare * timeUs + ((due.length + candidates) * eachUs) / count;
+          const neededUs = leastShare * timeUs + ((unknown + candidates) * eachUs) / count;
           return clock.untilUs - nowUs() - Math.min(neededUs, mostShare * timeUs);
         };
         const all = scriptsOf([...due, ...(await this.searchBoth(pairs, leftUs))], samples);
@@ -221,7 +223,7 @@ class Comparison {
         const work: ScriptWork = {
           ...clock,
           pairs,
-          rankOf: (script, isOwn) => rankOf(script, isOwn, samples),
+          rankOf: rankerOf(all, samples),
           isExplained: (one) => this.isExplained(one),
           labelled: (one) => this.take(one),
         };
@@ -293,7 +295,9 @@ class Comparison {
         ? { ...shown, fails: true, reason: `${shown.reason}; it fails because it damaged data` }
         : shown;
     this.labels.set(entry, label);
-    this.announcer.announce(oneLine(`${name} (${describeLabel(label)})`));
+    // The result counts the findings that the time has left open, which may be dozens.
+    if (label.isCutShort && !label.fails) this.announcer.announce();
+    else this.announcer.announce(oneLine(`${name} (${describeLabel(label)})`));
   }
 
   private async repeatSeed(): Promise<void> {

@@ -21,14 +21,25 @@ export function scriptsOf(
 }
 
 /**
- * If the time does not suffice, what is most likely a regression must have its label.
+ * Ranks the scripts, so that the likeliest regressions have their labels if the time does not
+ * suffice. Each unknown defect gets one finding repeated before any defect gets a second.
  *
- * @param isOwn whether it is the first script of its finding
+ * @param findings the result of `scriptsOf`
  */
-export function rankOf(script: ContractFinding, isOwn: boolean, samples: SearchSamples): number {
-  const reach = samples.reachOf(script);
-  const isKnown = withKnownDefect(script).knownDefect !== undefined;
-  if (!isKnown && reach !== 'none') return isOwn ? 0 : 1;
-  if (!isKnown && isOwn) return 2;
-  return isKnown && (isOwn || reach === 'rare') ? 3 : 4;
+export function rankerOf(
+  findings: readonly (readonly ContractFinding[])[],
+  samples: Pick<SearchSamples, 'reachOf' | 'needsOf'>,
+): (script: ContractFinding, isOwn: boolean) => number {
+  const unknown = findings.flatMap(([own]) => (own && !isKnown(own) ? own : []));
+  const leading = groupByDefect(unknown, (one) => samples.needsOf(one)).map(([first]) => first);
+  return (script, isOwn) => {
+    const reach = samples.reachOf(script);
+    if (isKnown(script)) return isOwn || reach === 'rare' ? 3 : 4;
+    if (reach !== 'none') return leading.includes(script) ? 0 : 1;
+    return isOwn ? 2 : 4;
+  };
+}
+
+export function isKnown(finding: ContractFinding): boolean {
+  return withKnownDefect(finding).knownDefect !== undefined;
 }

@@ -88,7 +88,7 @@ test(
       /^no regression against v8.5.5; .* identical files; \d+ findings? (is|are) inherited/,
     );
     const rows = rowsOfSoak(report)
-      .flatMap(({ lines }) => lines)
+      .flatMap(({ lines, details = [] }) => [...lines, ...details])
       .join('\n');
     expect(rows).toMatch(/^a crash or panic in both builds in seed 1/m);
     expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);

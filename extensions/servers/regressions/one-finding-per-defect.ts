@@ -1,7 +1,8 @@
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { worstFirst } from '../../../checker/contract/finding.ts';
-import { seenSignatures, withKnownDefect } from '../../../checker/contract/known-defects.ts';
+import { seenSignatures } from '../../../checker/contract/known-defects.ts';
 import type { Label } from '../../../rules/label.ts';
+import { isKnown } from './label-order.ts';
 import type { Labels } from './labelled-result.ts';
 import { groupByDefect, type NeedsOf } from './same-defect.ts';
 
@@ -9,11 +10,6 @@ type Labelled = Pick<Labels, 'findings' | 'labels'>;
 
 /** Fewer statements may all run a line by chance, or for the sake of another operator. */
 const LEAST_STATEMENTS = 3;
-
-/** A change often makes an old defect of TiDB more likely too, which must not hide what is new. */
-function isKnown(finding: ContractFinding): number {
-  return Number(withKnownDefect(finding).knownDefect !== undefined);
-}
 
 /** The worst regression of each defect stands for its others, and names the changed line that it needs. */
 export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labelled {
@@ -26,8 +22,12 @@ export function withOneFindingPerDefect(given: Labelled, needsOf: NeedsOf): Labe
   const regressions = given.findings.filter(({ name }) => labels.get(name)?.name === 'regression');
   for (const group of groupByDefect(regressions, needsOf)) {
     const { rarestLine, isRare, statements } = needsOf(group[0]);
-    const [worst, ...others] = group.sort((a, b) => isKnown(a) - isKnown(b) || worstFirst(a, b));
-    if (isRare && statements >= LEAST_STATEMENTS) extend(worst, `it runs ${rarestLine}`);
+    // A change often makes an old defect of TiDB more likely too, which must not hide what is new.
+    const [worst, ...others] = group.sort(
+      (a, b) => Number(isKnown(a)) - Number(isKnown(b)) || worstFirst(a, b),
+    );
+    if (isRare && rarestLine && statements >= LEAST_STATEMENTS)
+      extend(worst, `it runs ${rarestLine}`, { changedLine: rarestLine });
     if (others.length === 0) continue;
     for (const other of others) extend(other, `part of ${worst.signature}`, { partOf: worst.name });
     findings.set(worst.name, {

@@ -28,7 +28,7 @@ export function withStackEvidence(
   const line = changedLineIn(finding.stack ?? '', diffOf());
   if (line === undefined) return label;
   const reason = `${label.reason}; it fails because its stack has the changed line ${line}`;
-  return { ...label, fails: true, reason };
+  return { ...label, fails: true, changedLine: line, reason };
 }
 
 /** The innermost one. A line that follows deleted lines counts as changed. */
