@@ -27,9 +27,12 @@ interface SessionSettings {
   readonly hasFixedClock?: boolean;
 }
 
+/**
+ * APPROX_COUNT_DISTINCT is not among them: its sample is chosen by a fixed hash, so its result
+ * depends only on the set of values. Source: TiDB `executor/aggfuncs/func_count_distinct.go`.
+ */
 const ORDER_DEPENDENT = new Set([
-  ...['group_concat', 'json_arrayagg', 'json_objectagg', 'any_value'],
-  ...['approx_count_distinct', 'approx_percentile'],
+  ...['group_concat', 'json_arrayagg', 'json_objectagg', 'any_value', 'approx_percentile'],
   ...['row_number', 'ntile', 'lag', 'lead', 'first_value', 'last_value', 'nth_value'],
 ]);
 

@@ -18,7 +18,7 @@ test.each([
   ['SELECT SUM(a) FROM u', 'CREATE TABLE t (a DOUBLE); CREATE TABLE u LIKE t', 'count'],
   ['SELECT DISTINCT a FROM t', 'CREATE TABLE t (a TEXT COLLATE utf8mb4_general_ci)', 'count'],
   ['SELECT a FROM t LIMIT 1', '', 'nothing'],
-  ['SELECT approx_count_distinct(a) FROM t', '', 'nothing'],
+  ['SELECT approx_count_distinct(a) FROM t', '', 'rows'],
   [
     'SELECT * FROM w',
     'CREATE VIEW v AS SELECT RAND(); CREATE VIEW w AS SELECT * FROM v',
