@@ -64,6 +64,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     server: target.name,
     version,
     ...(isServed && { isServed }),
+    ...(target.isSimulated && { isEstimate: true }),
     verdict: compose(checks).verdict,
     executions,
     ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),

@@ -59,8 +59,10 @@ export async function quotaCommand(name: string, given: QuotaFlags): Promise<num
   const file = await readQueryFile(name);
   const startedAt = new Date().toISOString();
   const listed = listedTargets(flags);
-  const isEstimate = listed.some((options) => targetOf(options).isSimulated);
-  const result = await (isEstimate ? estimate : measure)(listed, file, settings, flags);
+  const isEstimate = listed.every((options) => targetOf(options).isSimulated);
+  const result = await withSimulation(listed, file, (served) =>
+    measure({ listed, served }, file, settings, flags),
+  );
   const { ignored, query } = file;
   const facts = { isEstimate, file: file.name, sql: query.sql, ignored, startedAt, ...result };
   const report = saveQuotaReport(out, composeQuotaReport(facts));
@@ -68,28 +70,42 @@ export async function quotaCommand(name: string, given: QuotaFlags): Promise<num
   return report.exitCode;
 }
 
+interface Targets {
+  readonly listed: readonly ServerOptions[];
+  /** The simulation, if it is listed. */
+  readonly served: { readonly servers: Servers; readonly password: string } | undefined;
+}
+
 async function measure(
-  listed: readonly ServerOptions[],
+  { listed, served }: Targets,
   file: QueryFile,
   settings: SweepSettings,
   flags: QuotaFlags,
 ) {
-  const isDisposable = listed.every((options) => targetOf(options).isDisposable);
-  if (isDisposable) assertHasSetup(file, 'a new cluster');
-  const password = isDisposable ? '' : readPassword(flags.passwordFile);
+  const real = listed.map(targetOf).filter(({ isSimulated }) => !isSimulated);
+  if (real.some(({ isDisposable }) => isDisposable)) assertHasSetup(file, 'a new cluster');
+  const hasExisting = real.some(({ isDisposable }) => !isDisposable);
+  const password = hasExisting ? readPassword(flags.passwordFile) : '';
   const say = sayFor(flags);
   const opened: Servers[] = [];
   const targets: SweepTarget[] = [];
   try {
     for (const options of listed) {
+      const { isSimulated, isDisposable } = targetOf(options);
+      if (isSimulated && served) {
+        targets.push(await inspectTarget(options, served.servers, served.password, file));
+        continue;
+      }
       const interrupt = new Interrupt(say);
       const servers = await realTarget(options)
         .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
         .finally(() => interrupt.dispose());
       opened.push(servers);
-      targets.push(await inspectTarget(options, servers, servers.password ?? password, file));
+      const own = servers.password ?? (isDisposable ? '' : password);
+      targets.push(await inspectTarget(options, servers, own, file));
     }
-    if (!isDisposable) await confirmSweep(targets, file, flags);
+    const existing = targets.filter(({ isDisposable }) => !isDisposable);
+    if (hasExisting) await confirmSweep(existing, file, flags);
     return await sweepAll(targets, file, settings, flags);
   } finally {
     for (const servers of opened) await servers.stop();
@@ -104,19 +120,19 @@ function assertHasSetup({ name, setup }: QueryFile, where: string): void {
   );
 }
 
-async function estimate(
-  [options = {}]: readonly ServerOptions[],
+/** Serves the simulation during `work`, if it is one of the targets. */
+async function withSimulation<T>(
+  listed: readonly ServerOptions[],
   file: QueryFile,
-  settings: SweepSettings,
-  flags: QuotaFlags,
-) {
+  work: (served: Targets['served']) => Promise<T>,
+): Promise<T> {
+  const options = listed.find((one) => targetOf(one).isSimulated);
+  if (options === undefined) return work(undefined);
   if (options.passwordFile) throw new UsageError('--password-file works only with --target');
   assertHasSetup(file, 'the simulation');
   const { withServedSimulation } = await import('./served-simulation.ts');
-  // The simulation agrees with real servers on remedies no more often than chance.
-  const withoutRemedies = { ...settings, triesRemedies: false };
-  return withServedSimulation(simulatedProfile(options.tidbVersion), async (servers, password) =>
-    sweepAll([await inspectTarget(options, servers, password, file)], file, withoutRemedies, flags),
+  return withServedSimulation(simulatedProfile(options.tidbVersion), (servers, password) =>
+    work({ servers, password }),
   );
 }
 
@@ -134,13 +150,14 @@ async function sweepAll(
     running = `${name} · ${labelOf(execution)}`;
     if ('ending' in execution) work.say(`${running}: ${summaryOf([execution]).ending}`);
   };
-  const request = { file, settings, stop: work.stop, progress };
   const sweeps: TargetSweep[] = [];
   let hasHung = false;
   try {
     for (const target of targets) {
       running = `${target.name} · setup`;
-      const sweep = new Sweep(target, request);
+      // The simulation agrees with real servers on remedies no more often than chance.
+      const own = { ...settings, triesRemedies: settings.triesRemedies && !target.isSimulated };
+      const sweep = new Sweep(target, { file, settings: own, stop: work.stop, progress });
       if (hasHung) sweep.abortReason = 'not run, because a statement hangs elsewhere';
       else if (work.stop.aborted) sweep.abortReason = 'interrupted';
       else await runWithSetup(sweep, sweeps.length === 0);

@@ -13,7 +13,7 @@ export interface QuotaReport {
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. */
   readonly cause: string;
-  /** Whether it ran on the simulation, whose figures are only an estimate. */
+  /** Whether it ran only on the simulation, whose figures are only an estimate. */
   readonly isEstimate: boolean;
   /** Whether the user interrupted it. */
   readonly interrupted: boolean;
@@ -41,6 +41,8 @@ export interface TargetSweep {
   readonly version: string;
   /** Present if `--target` named a `wavetank serve`, and not a real server. */
   readonly isServed?: true;
+  /** Present if it is the simulation, whose figures are only an estimate. */
+  readonly isEstimate?: true;
   /** The worst verdict of its checks. */
   readonly verdict: VerdictKind;
   /** Every execution of the query, in order. */

@@ -21,7 +21,10 @@ function Page(report: QuotaReport): JSX.Element {
     {
       id: 'executions',
       label: 'Executions',
-      draw: () => targets.map((target) => <SweepTable target={target} isEstimate={isEstimate} />),
+      draw: () =>
+        targets.map((target) => (
+          <SweepTable target={target} isEstimate={isEstimate || target.isEstimate === true} />
+        )),
     },
     {
       id: 'checks',

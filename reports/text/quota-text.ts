@@ -105,7 +105,10 @@ function tableOf(
       ]);
     }),
   ]);
-  const head = targets.map(({ version, server }) => `${oneLine(version)}\n${oneLine(server)}`);
+  const head = targets.map(
+    ({ version, server, isEstimate }) =>
+      `${oneLine(version)}\n${oneLine(server)}${isEstimate ? ' (estimate)' : ''}`,
+  );
   return framed(['quota', ...head], body, options);
 }
 
