@@ -16,7 +16,7 @@ import type { Swarm } from '../runner/soak/swarm.ts';
 import type { CommandGroup, HelpPage } from './help/help-pages.ts';
 import type { ReproduceFlags } from './reproduce/reproduce-options.ts';
 import type { ConfirmFlags } from './shared/confirm.ts';
-import type { SavedFindings } from './shared/saved-findings.ts';
+import type { KeepFinding, SavedFindings } from './shared/saved-findings.ts';
 import type { SoakStart } from './soak/restrict-swarm.ts';
 import type { WorkerFlags } from './worker/worker-options.ts';
 
@@ -90,6 +90,7 @@ export interface ExtensionPoints {
       saved: SavedFindings,
       flags: OutputFlags & ConfirmFlags,
       budgetMs: number | undefined,
+      keep: KeepFinding | undefined,
     ): Promise<number>;
   };
   /** `reproduce --target`. */

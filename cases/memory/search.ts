@@ -18,6 +18,7 @@ import { comparePlans, type ExplainedScenario, ScenarioRunner } from './execute/
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { runProbes } from './probes.ts';
+import type { ScriptJob } from './scripts/script-queue.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
@@ -115,12 +116,14 @@ export class MemorySearch extends CaseClient {
   protected async loop(deadline: Deadline): Promise<void> {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
     const fromUs = this.ctx.nowUs();
+    if (this.ctx.scripts?.runInstead)
+      return this.ctx.scripts.runInstead(this.jobOf(isOver, fromUs));
     if (this.isProbeDue) await this.probe().catch(ignoreFailure);
     const { scripts, hasOnlyScripts } = this.shared;
-    if (!scripts.isEmpty) await this.runScripts(isOver, fromUs);
+    if (!scripts.isEmpty) await scripts.runOn(this.jobOf(isOver, fromUs));
     while (hasOnlyScripts && (await this.pause(Math.max(this.pauseUs, RETRY_US), deadline))) {
       scripts.repeat();
-      await this.runScripts(isOver, fromUs);
+      await scripts.runOn(this.jobOf(isOver, fromUs));
     }
     if (hasOnlyScripts) return;
     // A script may have dropped the database in which the simulation's sessions begin.
@@ -152,10 +155,10 @@ export class MemorySearch extends CaseClient {
     }
   }
 
-  private runScripts(isOver: () => boolean, fromUs: number): Promise<void> {
-    const { ctx, server, choices, runner, shared } = this;
+  private jobOf(isOver: () => boolean, fromUs: number): ScriptJob {
+    const { ctx, server, choices, runner } = this;
     const { limitUs = Number.POSITIVE_INFINITY } = ctx.scripts ?? {};
-    return shared.scripts.runOn({
+    return {
       server,
       choices,
       tables: runner.tables,
@@ -169,7 +172,7 @@ export class MemorySearch extends CaseClient {
         this.damage = new Damage();
         await ctx.sleepUs(RETRY_US);
       },
-    });
+    };
   }
 
   private async removeScriptsAndQuery(): Promise<void> {

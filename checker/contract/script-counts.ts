@@ -36,14 +36,18 @@ export type ScriptProgress = ScriptCounts & {
   readonly script?: string;
   /** The first statement for whose lack a table is missing or incomplete, with its place. */
   readonly missing?: string;
+  /** Present for a kept finding that can show without any statement exceeding its quota. */
+  readonly isBreachOptional?: true;
 };
 
 /** The counts of all scripts of a run. */
 export class ScriptTotals {
+  isBreachOptional = false;
   private added: ScriptCounts = {};
   private readonly scripts = new Map<string, ScriptProgress>();
 
-  add(progress: ScriptProgress): void {
+  add({ isBreachOptional, ...progress }: ScriptProgress): void {
+    if (isBreachOptional) this.isBreachOptional = true;
     if (progress.script === undefined) this.added = addCounters([this.added, progress]);
     else this.scripts.set(progress.script, progress);
   }

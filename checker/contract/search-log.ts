@@ -71,6 +71,8 @@ export class SearchLog {
       collector.inconclusive(`the search ended early, because ${this.exhaustion}: restart it`);
     } else if (untested !== undefined) {
       collector.inconclusive(untested);
+    } else if (this.scripts.isBreachOptional) {
+      return this.underPressure;
     } else if (breaches === 0 && (this.isWholeCase || statements >= ENOUGH_STATEMENTS)) {
       collector.inconclusive(`no statement was seen to exceed its quota${latestError}`);
     } else if (!this.scripts.counts.named && rejected >= Math.max(ENOUGH_STATEMENTS, statements)) {

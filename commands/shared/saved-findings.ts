@@ -2,8 +2,10 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
+import type { Scenario } from '../../checker/contract/scenario.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
+import type { TextOptions } from '../../reports/terminal/terminal.ts';
 import { render, withFindings } from '../../runner/report/render.ts';
 import { readSweep, writeSweep } from '../../runner/report/saved-sweep.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
@@ -27,6 +29,11 @@ export interface SavedFindings {
   /** Replaces the findings with the same names, in the report and in `findings/`. */
   update(changed: readonly ContractFinding[]): void;
 }
+
+/** Adds a reduced finding to the configuration, and returns the text that says so. */
+export type KeepFinding = (
+  finding: ContractFinding & { readonly scenario: Scenario },
+) => (look: TextOptions) => string;
 
 /**
  * The findings that an argument names: those of a run or a sweep, or one by its folder. Undefined
@@ -92,14 +99,15 @@ function ofRun(folder: RunFolder): SavedFindings | undefined {
 
 /** Of several targets, the first with a finding is the default. */
 function ofSweep(folder: string, report: QuotaReport): SavedFindings {
-  const where = report.targets.find(({ findings = [] }) => findings.length > 0)?.settings;
+  const real = report.targets.filter(({ isEstimate }) => !isEstimate);
+  const where = real.find(({ findings = [] }) => findings.length > 0)?.settings;
   if (where === undefined)
     throw new UsageError(
       `${folder}: the sweep has no finding on a real server, so there is nothing to repeat`,
     );
   return {
     folder,
-    findings: report.targets.flatMap(({ findings = [] }) => findings),
+    findings: real.flatMap(({ findings = [] }) => findings),
     where,
     update(changed) {
       const targets = report.targets.map((target) => ({

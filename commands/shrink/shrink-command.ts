@@ -19,9 +19,10 @@ import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import type { Scalar } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
-import { savedFindings } from '../shared/saved-findings.ts';
+import { type KeepFinding, type SavedFindings, savedFindings } from '../shared/saved-findings.ts';
 import { runNamed } from '../shared/saved-run.ts';
 import type { KeptScenario } from './keep.ts';
 import type { NotReproduced } from './shrink.ts';
@@ -44,11 +45,12 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   const jobs = parseJobs(flags) ?? availableParallelism();
   const failure = parseFlag('failure', FAILURE_NUMBER, flags.failure);
   const saved = await savedFindings(run, flags);
-  if (saved && flags.keep)
-    throw new UsageError('--keep takes only a simulated run: leave out this flag');
   if (saved && failure !== undefined)
     throw new UsageError("--failure is for simulated runs: name the finding's folder instead");
-  if (saved) return (await loadExtension('serverFindings')).shrinkFindings(saved, flags, budgetMs);
+  if (saved) {
+    const keep = flags.keep && (await keeperOf(saved, flags));
+    return (await loadExtension('serverFindings')).shrinkFindings(saved, flags, budgetMs, keep);
+  }
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
   const { ShrinkProgress } = await import('./shrink-progress.ts');
@@ -75,19 +77,36 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs ?? 0)}`);
     return EXIT.unknown;
   }
-  const kept = flags.keep && (await (await import('./keep.ts')).keep(report, flags.config));
+  const kept = flags.keep && (await (await import('./keep.ts')).keepRun(report, flags.config));
   printResult(flags, report, (look) => renderShrinkText(report, look) + keptText(kept, look));
   return EXIT.valid;
 }
 
+/** Throws a `UsageError` unless the user has chosen one finding. */
+async function keeperOf(
+  { findings, folder, where }: SavedFindings,
+  flags: ShrinkFlags,
+): Promise<KeepFinding> {
+  if (findings.length > 1) {
+    const first = join(folder, FILES.findings, findings[0]?.name ?? '');
+    const command = formatCommand('shrink', [first], { keep: true });
+    throw new UsageError(`--keep takes one finding: name its folder, as in ${command}`);
+  }
+  const { keepFinding } = await import('./keep.ts');
+  return (finding) => {
+    const kept = keepFinding(finding, where, flags.config);
+    return (look) => keptText(kept, look);
+  };
+}
+
 function keptText(kept: KeptScenario | undefined, look: TextOptions): string {
   if (kept === undefined) return '';
-  const { file, name, usual } = kept;
+  const { file, name, usual, script } = kept;
   const config = file === DEFAULT_CONFIG ? undefined : file;
   const command = formatCommand('run', [], { config, scenario: name });
   return sections([
     usual !== undefined && fitted(look, `the new scenario ${usual} runs what a soak ran before`),
-    commandLines(`kept in ${file}`, command, look),
+    commandLines(`kept in ${script ? `${file} and ${script}` : file}`, command, look),
   ]);
 }
 

@@ -36,7 +36,7 @@ export function withShrinkOptions(command: Command): Command {
     )
     .option(
       '--keep',
-      'add the smallest run to the configuration, as a scenario that every soak runs',
+      'add the smallest run or script to the configuration, as a scenario that every soak runs',
     )
     .addOption(jobsOption());
 }

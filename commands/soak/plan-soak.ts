@@ -116,7 +116,8 @@ const NEIGHBOURS = 5;
 
 /** A new trace version shifts the timing of a kept run, so another seed may meet its failure. */
 function withNeighbours(scenario: Scenario): Combination[] {
-  if (scenario.kept?.traceVersion === TRACE_VERSION) return [{ ...scenario, values: {} }];
+  const { traceVersion = TRACE_VERSION } = scenario.kept ?? {};
+  if (traceVersion === TRACE_VERSION) return [{ ...scenario, values: {} }];
   return Array.from({ length: NEIGHBOURS }, (_, step) => {
     const seed = String(BigInt.asUintN(64, BigInt(scenario.settings.seed ?? 1) + BigInt(step)));
     return { ...scenario, settings: { ...scenario.settings, seed }, values: { seed } };

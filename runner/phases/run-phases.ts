@@ -49,7 +49,9 @@ async function executePhases(run: ActiveRun): Promise<PhaseEnding> {
   run.regionEvents.end();
   run.checker.recovery?.endSafety(run.earlyEnd === undefined);
   if (safety.why !== undefined) return safety;
-  run.unusedUs = Math.max(0, deadline.atUs - input.cluster.nowUs());
+  // The run time of a kept finding is only a limit, and its own check counts the repetitions.
+  if (!input.context.scripts?.runInstead)
+    run.unusedUs = Math.max(0, deadline.atUs - input.cluster.nowUs());
 
   injector.healAll();
   return run.phase('liveness', tsoWaitUs(target), async () => {

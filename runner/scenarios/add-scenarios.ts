@@ -32,11 +32,10 @@ interface Place {
 /** The first place is the only one at which no comment can belong to an earlier scenario. */
 function placeIn(file: string, saved: string): Place {
   const text = normalized(saved);
-  const { document, at } = parseYaml(file, text);
-  const positionOf = (node: unknown): readonly [line: number, column: number] => {
-    const place = at(isNode(node) ? (node.range?.[0] ?? 0) : 0, '').slice(file.length + 1);
-    const [line = 1, column = 1] = place.split(':').map(Number);
-    return [line, column - 1];
+  const { document, positionOf } = parseYaml(file, text);
+  const startOf = (node: unknown): readonly [line: number, indent: number] => {
+    const { line, col } = positionOf(isNode(node) ? (node.range?.[0] ?? 0) : 0);
+    return [line, col - 1];
   };
   const { contents } = document;
   const pairs = isMap(contents) ? contents.items : [];
@@ -46,15 +45,15 @@ function placeIn(file: string, saved: string): Place {
   }
   if (pairs.length === 0)
     return { line: text.split('\n').length, head: [`${KEY}:`], indent: USUAL_INDENT };
-  const [firstLine, margin] = positionOf(pairs[0]?.key);
+  const [firstLine, margin] = startOf(pairs[0]?.key);
   if (key === undefined) {
     const head = [`${' '.repeat(margin)}${KEY}:`];
     const line = linesBeforeComment(text, firstLine - 1);
     return { line, head, indent: margin + USUAL_INDENT };
   }
   const first = isMap(value) ? value.items[0]?.key : undefined;
-  const indent = first === undefined ? margin + USUAL_INDENT : positionOf(first)[1];
-  return { line: positionOf(key)[0], head: [], indent };
+  const indent = first === undefined ? margin + USUAL_INDENT : startOf(first)[1];
+  return { line: startOf(key)[0], head: [], indent };
 }
 
 /** A comment directly above a key describes that key, so nothing may come between them. */

@@ -23,7 +23,7 @@ export type BlockValue = Readonly<Record<string, unknown>> & {
   readonly runs?: number;
   readonly 'max-unknown'?: number;
   readonly matrix?: Readonly<Record<string, readonly unknown[]>>;
-  readonly kept?: { readonly failure: string; readonly 'trace-version': number };
+  readonly kept?: { readonly failure: string; readonly 'trace-version'?: number };
   readonly scenarios?: Readonly<Record<string, BlockValue>>;
 };
 
@@ -64,7 +64,7 @@ export const SCENARIO_KEYS = {
 const KEPT = z
   .strictObject({
     failure: scalarSchema(someText('the name of a check')),
-    'trace-version': scalarSchema(wholeNumber(1, 1_000_000)),
+    'trace-version': scalarSchema(wholeNumber(1, 1_000_000)).optional(),
   })
   .optional();
 

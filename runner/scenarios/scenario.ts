@@ -37,8 +37,8 @@ export interface ScenarioLimits {
 export interface KeptFailure {
   /** The check that failed. */
   readonly failure: string;
-  /** With another version, the same seed may no longer meet the failure. */
-  readonly traceVersion: number;
+  /** With another version, the same seed may no longer meet the failure. Real servers have none. */
+  readonly traceVersion: number | undefined;
 }
 
 export interface Scenario extends RunKeys, ScenarioLimits {

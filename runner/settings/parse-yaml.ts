@@ -25,6 +25,8 @@ export interface ParsedYaml {
   readonly document: Document;
   /** `file:line:column message`. */
   at(offset: number, message: string): string;
+  /** Both count from 1. */
+  positionOf(offset: number): { readonly line: number; readonly col: number };
 }
 
 /**
@@ -52,7 +54,7 @@ export function parseYaml(
     second === undefined
       ? problemsOf(document, text, lines)
       : [[second.range[0], 'the file has a second YAML document: remove it']];
-  if (problems.length === 0) return { document, at };
+  if (problems.length === 0) return { document, at, positionOf: lines.linePos };
   throw listProblems(problems, ([offset, message]) => at(offset, message));
 }
 

@@ -9,6 +9,9 @@ import { decodeAtMost, readBytes } from './read-text.ts';
 const LIMITS = { fileBytes: 8 * 2 ** 20, allBytes: 64 * 2 ** 20, files: 10_000 };
 const MAX_NAME_CHARACTERS = 64;
 
+/** The ending of the file of a kept finding, which `--scripts` takes too. */
+export const FINDING_SUFFIX = '.finding.yaml';
+
 /** The scripts that `--scripts` names. Throws a `UsageError`. */
 export function readScripts(paths: readonly string[]): SqlScript[] {
   const files = new Map(
@@ -44,6 +47,8 @@ export function readScripts(paths: readonly string[]): SqlScript[] {
 }
 
 function scriptFilesAt(path: string): string[] {
+  if (path.endsWith(FINDING_SUFFIX))
+    throw new UsageError(`--scripts: ${path} is a finding of a real TiDB: use --target=local`);
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
   const files = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.(?:sql|test)$/i.test(name))

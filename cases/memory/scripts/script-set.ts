@@ -1,4 +1,5 @@
 import type { SqlScript } from './parse-script.ts';
+import type { ScriptJob } from './script-queue.ts';
 
 /** The scripts of a run. */
 export interface ScriptSet {
@@ -8,4 +9,6 @@ export interface ScriptSet {
    * that the search gets the rest.
    */
   readonly limitUs?: number;
+  /** Repeats a kept finding, after which the run ends. Only real servers have such findings. */
+  runInstead?(job: ScriptJob): Promise<void>;
 }

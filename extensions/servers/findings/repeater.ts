@@ -33,7 +33,7 @@ const FAILING_LIMIT_US = 120 * SECOND_US;
 const STOP_POLL_MS = 500;
 
 /** Repetitions that may fail before they reach the statement. */
-const MAX_LOST = 10;
+export const MAX_LOST = 10;
 
 /** A hung statement stays on an existing server until its owner restarts it. */
 const MAX_HANGS_ON_EXISTING = 4;
@@ -59,6 +59,16 @@ export interface Repeated {
 
 export function notRepeated(finding: ContractFinding, obstacle: string): Repeated {
   return { rate: { failed: 0, of: 0 }, finding, others: [], obstacle };
+}
+
+/** Why a script cannot be judged, given its execution without pressure; undefined if it can. */
+export function whyNoBaseline(repro: Repro, record: ExecutionRecord): string | undefined {
+  if (record.ending === 'timed out') return `${TOO_SLOW}: ${record.error}`;
+  // A script tests errors too, and a statement may break the contract before it gets to its own.
+  const mayFail = repro.scenario.isScript && repro.kind !== 'wrong error';
+  return record.error !== undefined && judge(record).length === 0 && !mayFail
+    ? `it fails without pressure: ${record.error}`
+    : undefined;
 }
 
 /** Executes the scripts of findings again, without faults. */
@@ -163,12 +173,7 @@ export class FindingRepeater {
     try {
       const { baseline, record } = await this.runner.baselineOf(repro, limitUs);
       if (this.control.stopping()) return 'interrupted';
-      if (record.ending === 'timed out') return `${TOO_SLOW}: ${record.error}`;
-      // A script tests errors too, and a statement may break the contract before it gets to its own.
-      const mayFail = repro.scenario.isScript && repro.kind !== 'wrong error';
-      return record.error !== undefined && judge(record).length === 0 && !mayFail
-        ? `it fails without pressure: ${record.error}`
-        : baseline;
+      return whyNoBaseline(repro, record) ?? baseline;
     } catch (error) {
       return `its setup failed: ${failureText(error)}`;
     }

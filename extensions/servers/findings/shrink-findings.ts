@@ -3,9 +3,10 @@ import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { withKnownDefect } from '../../../checker/contract/known-defects.ts';
+import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import type { ConfirmFlags } from '../../../commands/shared/confirm.ts';
 import { printResult } from '../../../commands/shared/output.ts';
-import type { SavedFindings } from '../../../commands/shared/saved-findings.ts';
+import type { KeepFinding, SavedFindings } from '../../../commands/shared/saved-findings.ts';
 import { FINDING_BUDGET_MS } from '../../../commands/shrink/shrink-options.ts';
 import { statementsOf } from '../../../reports/bug-report/repro-script.ts';
 import { printable } from '../../../reports/terminal/printable.ts';
@@ -23,11 +24,13 @@ const MANY_HANGS =
  * Replaces the script of each finding with a smaller one. Exit code 3 if none fails again.
  *
  * @param budgetMs for the candidates of each finding
+ * @param keep gets a finding only if it has failed again, because a pass would otherwise show nothing
  */
 export async function shrinkFindings(
   saved: SavedFindings,
   flags: OutputFlags & ConfirmFlags,
   budgetMs = FINDING_BUDGET_MS,
+  keep?: KeepFinding,
 ): Promise<number> {
   const changed: ContractFinding[] = [];
   const outcomes = await eachFinding(saved, flags, async (finding, work) => {
@@ -52,7 +55,9 @@ export async function shrinkFindings(
       `  ${printable(join(repeated.folder, 'issue.md'))}`,
     ];
   });
-  printResult(flags, report, () => `${lines.join('\n')}\n`);
+  const keptText = changed.filter(isRepeatable).map((finding) => keep?.(finding))[0];
+  if (keep && !keptText) lines.push('nothing was kept, because the script did not fail again');
+  printResult(flags, report, (look) => `${lines.join('\n')}\n${keptText?.(look) ?? ''}`);
   return changed.length > 0 ? EXIT.valid : EXIT.unknown;
 }
 

@@ -1,6 +1,7 @@
 import { formatFlags } from '../../../base/format-command.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../../cases/index.ts';
+import type { ScriptSet } from '../../../cases/memory/scripts/script-set.ts';
 import type { AvoidedDefect } from '../../../cases/shared/target-context.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import { caseFor } from '../../../runner/phases/case-for.ts';
@@ -22,6 +23,7 @@ import {
 } from '../connect/server-info.ts';
 import { type CarriedPlan, carryOver } from '../fault/carry-over.ts';
 import { foreseenOf } from '../fault/fault-shortfalls.ts';
+import { keptFindingOf } from '../findings/repeat-kept.ts';
 import { sessionsOfCase } from '../observe/case-sessions.ts';
 import type { RealWorld } from '../observe/real-world.ts';
 import { openWorld, type WorldRequest } from '../open-world.ts';
@@ -60,11 +62,12 @@ export async function assembleTarget(
   const schemaChanges = changesSchema(requested)
     ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
     : undefined;
-  const scripts = scriptsOfRun(requested, target.isDisposable, () => baseCommitOf(requested));
+  const scripts = scriptsFor(requested, target);
   const { plan, ...carried } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
   // The jobs of a soak are its seeds. A repetition has those of the run that it repeats.
-  const jobs = isUnattended && requested.jobs === undefined ? ONE_JOB : jobsFor(requested, target);
+  const hasOneJob = scripts?.runInstead || (isUnattended && requested.jobs === undefined);
+  const jobs = hasOneJob ? ONE_JOB : jobsFor(requested, target);
   if (jobs.notice !== undefined) say(jobs.notice);
   const world = await openWorld({
     jobs: jobs.count,
@@ -117,8 +120,9 @@ export async function assembleTarget(
   };
 }
 
-function baseCommitOf(options: RunOptions): string | undefined {
-  return options.base === undefined ? undefined : buildsOf(options).base.commit;
+function scriptsFor(options: RunOptions, { isDisposable }: RealTarget): ScriptSet | undefined {
+  const baseCommit = () => (options.base === undefined ? undefined : buildsOf(options).base.commit);
+  return keptFindingOf(options, isDisposable) ?? scriptsOfRun(options, isDisposable, baseCommit);
 }
 
 function contextOf(

@@ -20,6 +20,7 @@ import type {
   OpenRun,
   SaveLate,
 } from '../../../runner/run/open-run.ts';
+import { keptFindingAmong } from '../../../runner/scenarios/kept-finding.ts';
 import { removeOwn } from '../../../runner/store/claim/own-files.ts';
 import type { RunFolder } from '../../../runner/store/run-folder.ts';
 import { FILES } from '../../../runner/store/run-folder.ts';
@@ -196,6 +197,8 @@ function withServers(result: PhasesResult, added: Partial<ServersSummary>): Phas
 const explainByScripts: ExplainFailure = async (report, options, request) => {
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
+  // The script of a kept finding has been reduced already.
+  if (keptFindingAmong(options.caseOverrides.scripts)) return undefined;
   const { shrinkNewFindings } = await import('../findings/shrink-new-findings.ts');
   const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
   return withFindings(report, await shrinkNewFindings(report.contract.findings, options, control));

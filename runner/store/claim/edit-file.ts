@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { StoreError } from '../store-error.ts';
 
 /**
@@ -7,4 +8,12 @@ import { StoreError } from '../store-error.ts';
  */
 export function saveEditedFile(path: string, content: Uint8Array): void {
   StoreError.guard(path, () => writeFileSync(path, content));
+}
+
+/** Adds a file to the user's project, with its folder. It never replaces one. */
+export function saveNewFile(path: string, content: string): void {
+  StoreError.guard(path, () => {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, content, { flag: 'wx' });
+  });
 }
