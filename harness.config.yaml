@@ -45,13 +45,13 @@ scenarios:
     for: 8m
     max-unknown: 0.1%
 
-  # A small ledger, whose verification outgrows its quota within minutes.
+  # A small ledger that starts just below its quota. Its verification spills, and is then cancelled.
   small-ledger:
     case: ledger
-    run-time: 15m
+    run-time: 8m
     nemesis: mix
     cluster: { scale: 1/1024 }
-    ledger: { accounts: 1500, transfers-per-second: 4, age: 30s }
+    ledger: { accounts: 1500, transfers-per-second: 5, age: 200s }
 
   # Each mechanism of TiDB's memory control must act and hold, under kills, shuffles and skews.
   memory-control:

@@ -28,7 +28,7 @@ const WALL_TIME: Replacements = [
 const LONG_WORK: Replacements = [
   [/(--target.*)--run-time \d+m/s, '$1--run-time 3s'],
   // The table is loaded instead of grown.
-  [/--scenario small-ledger/, '$& --ledger-age 15m --run-time 2s'],
+  [/--scenario small-ledger/, '$& --ledger-age 10m --run-time 2s'],
   // The two runs have been shortened, so only the first line of their comparison is the same.
   [/wavetank report(?= \$\()/, '$& --no-open'],
   [/--seeds 1\.\.100\b/, '--seeds 7'],
