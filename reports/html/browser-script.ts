@@ -2,7 +2,7 @@
  * Bundles the simulation core for a browser. A successful build proves that the core does not need
  * Node, and an equal trace hash there proves that it is deterministic across platforms.
  */
-import { isBuiltin } from 'node:module';
+import { builtinModules } from 'node:module';
 import { build, type Plugin } from 'esbuild';
 import { packageRoot } from '../../package-root.ts';
 
@@ -10,11 +10,10 @@ import { packageRoot } from '../../package-root.ts';
 const NO_BUILTINS: Plugin = {
   name: 'no-builtins',
   setup({ onResolve }) {
-    onResolve({ filter: /.*/ }, ({ path, importer }) =>
-      isBuiltin(path)
-        ? { errors: [{ text: `${importer} imports the Node built-in ${path}` }] }
-        : null,
-    );
+    const filter = new RegExp(`^node:|^(?:${builtinModules.join('|')})$`);
+    onResolve({ filter }, ({ path, importer }) => ({
+      errors: [{ text: `${importer} imports the Node built-in ${path}` }],
+    }));
   },
 };
 

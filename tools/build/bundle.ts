@@ -6,6 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { packageRoot } from '../../package-root.ts';
+import { dynamicImports } from './dynamic-imports.ts';
 import { licenceNotices } from './licences.ts';
 
 /** CommonJS packages load Node's built-in modules with `require`, which an ES module lacks. */
@@ -28,7 +29,7 @@ const NEARLY_A_RUN = /(quota|report|reproduce)-command\.ts$/;
 const FEW_FILES: Plugin = {
   name: 'entry',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /\.ts$/ }, ({ kind, path, resolveDir }) => {
+    onResolve({ filter: dynamicImports() }, ({ kind, path, resolveDir }) => {
       if (kind !== 'dynamic-import') return undefined;
       return { path: relative(packageRoot(), join(resolveDir, path)), namespace: 'entry' };
     });
@@ -75,6 +76,7 @@ export async function bundle(
   entries: Record<string, string>,
   folder: string,
   otherPackages: readonly string[] = [],
+  plugins: readonly Plugin[] = [],
 ): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   const { metafile } = await build({
@@ -87,7 +89,7 @@ export async function bundle(
     target: 'node20',
     banner: { js: REQUIRE },
     define: { __filename: 'import.meta.filename', __dirname: 'import.meta.dirname' },
-    plugins: [FEW_FILES, LAZY_BUILT_INS],
+    plugins: [FEW_FILES, LAZY_BUILT_INS, ...plugins],
     // Its Node build is CommonJS, which cannot be tree-shaken.
     alias: { yaml: './node_modules/yaml/browser/index.js' },
     logLevel: 'error',
@@ -107,6 +109,7 @@ export async function bundle(
 export async function bundleStandalone(
   entries: Record<string, string>,
   folder: string,
+  plugins: Plugin[],
 ): Promise<void> {
   await build({
     entryPoints: entries,
@@ -120,6 +123,7 @@ export async function bundleStandalone(
       js: "'use strict';\nconst ownUrl = require('node:url').pathToFileURL(__filename).href;",
     },
     define: { 'import.meta.url': 'ownUrl' },
+    plugins,
     logLevel: 'error',
     absWorkingDir: packageRoot(),
   });
@@ -133,14 +137,14 @@ function escapeNonAscii(text: string): string {
 
 /**
  * esbuild turns top-level `const` into `var`, which V8 cannot inline: reading a history then takes
- * a sixth longer. This restores `const` in our own modules.
+ * a sixth longer. This restores `const` for the constants and classes of our own modules.
  */
 function restoreConstants(text: string): string {
   return text
     .split(/^(?=\/\/ \S+\.[cm]?[jt]s$)/m)
     .map((part) =>
       /^\/\/ (?!node_modules)\S+\.ts$/m.test(part)
-        ? part.replace(/^var ([A-Z][A-Z\d_]*) = /gm, 'const $1 = ')
+        ? part.replace(/^var (?=[A-Z][A-Z\d_]* = |[A-Z]\w* = class )/gm, 'const ')
         : part,
     )
     .join('');
