@@ -24,7 +24,7 @@ export interface MessageTypes {
   split?(message: unknown): readonly unknown[];
 }
 
-const POINTS_OF = new Map<string | undefined, (readonly [FaultPointName, Action])[]>();
+const POINTS_OF = new Map<string, (readonly [FaultPointName, Action])[]>();
 for (const name of FAULT_POINT_NAMES) {
   const [component, message, action] = name.split('.');
   if (action === undefined) continue;
@@ -82,6 +82,7 @@ export class DisturbedHandler implements Handler {
     type: MessageType | undefined,
     received: unknown,
   ): { point: ActivePoint; action: Action } | undefined {
+    if (type === undefined) return undefined;
     for (const [name, action] of POINTS_OF.get(type) ?? []) {
       const point = this.process.world.points.pass(name, this.types.regionOf?.(received));
       if (point !== undefined) return { point, action };

@@ -40,33 +40,3 @@ export function optimiseLate(): void {
   setFlagsFromString('--invocation-count-for-maglev=1000');
   setFlagsFromString('--invocation-count-for-turbofan=20000');
 }
-
-const SMALL_BYTES = 400 * 2 ** 20;
-const LARGE_BYTES = 3 * 2 ** 30;
-/** Compaction costs CPU time, and a short run in a large process would gain nothing from it. */
-const COMPACTED = { bytes: 550 * 2 ** 20, afterMs: 120_000 };
-
-/**
- * Sets how much garbage may accumulate before a full collection. Each one also discards the
- * optimized code of short-lived closures, so a small process should have few. But dead objects
- * retain their typed arrays, which a large process cannot afford.
- *
- * @param loadMs the wall time of the workload so far
- */
-export function limitGarbage(residentBytes: number, loadMs: number): void {
-  // By default V8 compacts only pages that are nearly empty. The few lasting objects of a long run
-  // are spread over all pages, so its heap would grow to twice their size.
-  const compacts = residentBytes > COMPACTED.bytes && loadMs > COMPACTED.afterMs;
-  setFlagsFromString(compacts ? '--optimize-for-size' : '--no-optimize-for-size');
-  setFlagsFromString(`--heap-growing-percent=${garbagePercent(residentBytes, compacts)}`);
-}
-
-/** For a process that streams gigabytes past a large table. V8 would let its heap grow fourfold. */
-export function collectOften(): void {
-  setFlagsFromString('--heap-growing-percent=20');
-}
-
-function garbagePercent(residentBytes: number, compacts: boolean): number {
-  if (compacts || residentBytes > LARGE_BYTES) return 30;
-  return residentBytes > SMALL_BYTES ? 40 : 300;
-}

@@ -8,7 +8,7 @@ import { positionOf, TimeLeft } from './time-left.ts';
 /** A run that ends sooner needs no report but its last; wall ms. */
 const FIRST_MS = 2000;
 /** The interval between reports grows with the run, from the page's reload interval; wall ms. */
-const INTERVAL = { leastMs: 5000, ofElapsed: 0.1, mostMs: 30_000 };
+const INTERVAL = { leastMs: 5000, ofElapsed: 0.5, mostMs: 30_000 };
 
 /** Rewrites the report while a run goes on, so that `wavetank report` can open it. */
 export class LiveReport {

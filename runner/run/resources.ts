@@ -89,14 +89,30 @@ function collectGarbage(): void {
   collect();
 }
 
+/** In bytes; the limit is infinite outside a container. */
+interface SystemMemory {
+  readonly freeOnMachine: number;
+  readonly containerLimit: number;
+}
+
 /**
  * Only Linux counts its page cache as free. `process.availableMemory` counts that of a container as
  * used, and a long run fills it with its own files.
  */
+export function systemMemory(resident: number): SystemMemory {
+  return {
+    freeOnMachine: process.platform === 'linux' ? freemem() : totalmem() - resident,
+    containerLimit: process.constrainedMemory() || Number.POSITIVE_INFINITY,
+  };
+}
+
 export function freeMemory(resident: number): number {
-  const ofMachine = process.platform === 'linux' ? freemem() : totalmem() - resident;
-  const containerLimit = process.constrainedMemory() || Number.POSITIVE_INFINITY;
-  return Math.min(ofMachine, containerLimit - resident);
+  return shareOfJob(systemMemory(resident), resident, 1) - resident;
+}
+
+/** The bytes that one of so many processes may use in all, if the others grow as it does. */
+export function shareOfJob(memory: SystemMemory, resident: number, jobs: number): number {
+  return Math.min(resident + memory.freeOnMachine / jobs, memory.containerLimit / jobs);
 }
 
 /** Unlimited if the file system does not say. */

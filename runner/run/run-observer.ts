@@ -7,10 +7,16 @@ import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
-import { limitGarbage } from './compiler.ts';
+import { garbageLimits, limitGarbage } from './garbage.ts';
 import type { LiveReport } from './live-report.ts';
 import type { Progress } from './progress.ts';
-import { measureResources, type Shortage, shortageOf } from './resources.ts';
+import {
+  measureResources,
+  type Shortage,
+  shareOfJob,
+  shortageOf,
+  systemMemory,
+} from './resources.ts';
 import { isCutOff, isOverdue, type TimeLimit } from './time-limit.ts';
 
 /** Time between two flushes of buffered output to the operating system; wall ms. */
@@ -25,6 +31,8 @@ export interface RunControl extends Pick<Observer, 'stopping' | 'finishing'> {
   readonly wallLimitMs?: number | undefined;
   /** `stopping` must be true once that cuts the run off. */
   readonly timeLimit?: TimeLimit | undefined;
+  /** How many runs share the memory of this machine; absent: one. */
+  readonly jobs?: () => number;
 }
 
 /** Connects a simulation to its files, to the wall clock and to the resources of the machine. */
@@ -36,6 +44,7 @@ export class RunObserver implements Observer {
   private peakBytes = 0;
   private flushedMs = performance.now();
   private measuredMs = performance.now();
+  private limitedMs = Number.NEGATIVE_INFINITY;
   /** When the safety phase began. */
   private loadBeganMs: number | undefined = undefined;
   private isOutOfTime = false;
@@ -139,13 +148,21 @@ export class RunObserver implements Observer {
     this.flushedMs = ms;
     this.write(() => this.history.flush());
     this.write(() => this.logs.flush());
-    limitGarbage(this.peakMemoryBytes(), loadMs);
+    if (ms - this.limitedMs >= MEASURE_MS) this.limitGarbage(ms);
     if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
       this.measuredMs = ms;
       const resources = measureResources(this.folder.path, process.memoryUsage.rss());
       this.shortage ??= shortageOf(resources, this.history.bytes);
     }
     return this.liveReport?.updateIfDue(state);
+  }
+
+  private limitGarbage(ms: number): void {
+    this.limitedMs = ms;
+    const resident = process.memoryUsage.rss();
+    this.peakBytes = Math.max(this.peakBytes, resident);
+    const share = shareOfJob(systemMemory(resident), resident, this.control.jobs?.() ?? 1);
+    limitGarbage(garbageLimits(this.peakBytes, share));
   }
 
   /** Resident memory. The operating system's figure would cover all runs of the process. */

@@ -22,7 +22,12 @@ export type WorkerTask =
 export type WorkerAnswer = RunSummary | ReplayAnswer | TrialAnswer;
 
 /** Messages to a worker: start a task (one at a time), finish it early, interrupt it, or exit. */
-export type ToWorker = { readonly task: WorkerTask } | FinishReason | 'stop' | 'leave';
+export type ToWorker =
+  | { readonly task: WorkerTask }
+  | { readonly jobs: number }
+  | FinishReason
+  | 'stop'
+  | 'leave';
 
 /** Why a run should end its workload now, and then heal and check. Other tasks just stop. */
 export type FinishReason = Extract<EarlyEndReason, 'wall-time' | 'interrupt'>;

@@ -43,6 +43,7 @@ export function workForParent(): void {
   let stopping = false;
   let finishing: FinishReason | undefined;
   let tasks = 0;
+  let jobs = 1;
   let isIdle = true;
   let kept: KeptCluster | undefined;
   const keeper = async (): Promise<KeptCluster> => {
@@ -57,6 +58,7 @@ export function workForParent(): void {
     const message = await perform(task, {
       stopping: () => stopping || !process.connected,
       finishing: () => finishing,
+      jobs: () => jobs,
       keeper,
     });
     isIdle = true;
@@ -70,12 +72,13 @@ export function workForParent(): void {
     if (message === 'stop') stopping = true;
     else if (message === 'leave') process.disconnect();
     else if (typeof message === 'string') finishing = message;
+    else if ('jobs' in message) jobs = message.jobs;
     else void work(message.task);
   });
 }
 
 /** The parent's requests to end the current task, and the cluster of the previous one. */
-interface Requests extends Required<Pick<NodeRunRequest, 'stopping' | 'finishing'>> {
+interface Requests extends Required<Pick<NodeRunRequest, 'stopping' | 'finishing' | 'jobs'>> {
   keeper(): Promise<KeptCluster>;
 }
 

@@ -148,6 +148,11 @@ export class WorkerProcess {
     return stop.aborted ? { kind: 'stopped' } : result;
   }
 
+  /** Tells the worker how many processes share the memory of the machine. */
+  shareMemoryAmong(jobs: number): void {
+    this.send({ jobs });
+  }
+
   /** Stops the running task as its `stop` signal would; resolves when the process has exited. */
   async interrupt(): Promise<void> {
     this.stopTask();

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { collectOften } from '../../run/compiler.ts';
+import { collectOften } from '../../run/garbage.ts';
 import type { AppendFile } from '../../store/append-file.ts';
 import { appendOwn, truncateOwn } from '../../store/claim/own-files.ts';
 import { StoreError } from '../../store/store-error.ts';
