@@ -42,7 +42,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # Wavetank is not on npm: package.json names its tarball or its Git repository.
       - id: install-packages

@@ -6,7 +6,7 @@ export const RESTORE_CACHE = 'actions/cache/restore@v5';
 export const SAVE_CACHE = 'actions/cache/save@v5';
 export const UPLOAD = 'actions/upload-artifact@v7';
 const SETUP_NODE = 'actions/setup-node@v6';
-const NODE_VERSION = 24;
+const NODE_VERSION = 26;
 
 /** From v1.2 on, its module cannot be built without the rest of its repository. */
 const WATCHMAKER_VERSION = 'v1.0.3';
