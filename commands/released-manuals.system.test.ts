@@ -14,7 +14,7 @@ import { temporaryProjects } from '../testing/commands/projects.ts';
 import { wholeProgram } from '../testing/commands/whole-program.ts';
 import { readArguments } from './flags/arguments.ts';
 
-const COMMANDS = join(packageRoot(), 'testing/releases/0.9.0/manual-commands.txt');
+const COMMANDS = join(packageRoot(), 'testing/releases/0.10.0/manual-commands.txt');
 
 const project = temporaryProjects();
 
@@ -25,7 +25,7 @@ async function parseOnly(words: readonly string[]): Promise<void> {
   await program.parseAsync(readArguments(words).args, { from: 'user' });
 }
 
-test('the commands of the manual of 0.9.0 still work', async () => {
+test('the commands of the manual of 0.10.0 still work', async () => {
   const folder = dirname(project('released', { 'package.json': '{}' }));
   for (const line of readFileSync(COMMANDS, 'utf8').trim().split(/\r?\n/)) {
     const [command = '', output] = line.split(' > ');
