@@ -14,7 +14,7 @@ import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { scaledMemory } from '../../runner/settings/production-sizes.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
 import { type FailingRun, type FirstFailing, idleAmong } from '../../runner/shrink/failing-run.ts';
-import { reduce } from '../../runner/shrink/reduce.ts';
+import { firstCuts, reduce } from '../../runner/shrink/reduce.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
 import { endedAfter } from '../../runner/shrink/timeline.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
@@ -46,7 +46,7 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  *                    └──────────────────────────────────┘                             a table
  * ```
  *
- * 1. `large-cuts.ts` tries short runs without faults, and with few clients.
+ * 1. `large-cuts.ts` tries short runs without faults, with few clients, and on single nodes.
  *    The run is then truncated just after the violation of its
  *    failure, so that later trials are short.
  *    If that comes after more than ten virtual minutes, the last round of faults is tried alone
@@ -129,7 +129,8 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     return found;
   };
   try {
-    const looksFirst = wallSeconds * 1000 < time * shareOfFirstRun(traceChange);
+    const isCheap = wallSeconds * 1000 < time * shareOfFirstRun(traceChange);
+    const looksFirst = isCheap && (await firstCuts(start, firstFailing)) === start;
     const first = looksFirst ? await confirm(trials, start, failedCheck, explaining) : start;
     if ('failedCheck' in first) return first;
     const reduced = await reduce(first, firstFailing, () => reducing.aborted);
@@ -187,7 +188,10 @@ async function savedPage(
   return saved?.verdict === 'invalid' && saved.report !== '' ? saved.report : undefined;
 }
 
-/** After a fix or an upgrade the failure may be gone, so a cheap run is first repeated as it is. */
+/**
+ * After a fix or an upgrade the failure may be gone. So a cheap run is repeated as it is, unless one
+ * of the first cuts already fails.
+ */
 function shareOfFirstRun(traceChange: TraceChange | undefined): number {
   return traceChange === undefined ? SHARE_OF_FIRST_RUN.same : SHARE_OF_FIRST_RUN.other;
 }

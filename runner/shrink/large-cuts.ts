@@ -2,8 +2,10 @@
  * The first reductions: no faults, little time, few clients. Many failures need none of the faults,
  * and one such cut saves more than all later trials cost.
  */
+
 import { SECOND_US } from '../../base/time-units.ts';
 import { defectFrom, parseDefect } from '../settings/seeded-defects.ts';
+import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import type { FailingRun, PlannedOptions, Reduction } from './failing-run.ts';
 import { withLoad } from './reduce-load.ts';
 import { smallLoads } from './reductions.ts';
@@ -26,6 +28,20 @@ export const largeCuts: Reduction = async (run, firstFailing) => {
   const known = JSON.stringify(options);
   const candidates = [...small, ...short, ...whole];
   return (await firstFailing(candidates.filter((one) => JSON.stringify(one) !== known))) ?? run;
+};
+
+/**
+ * A failure that needs no fault seldom needs replicas, and without them every later trial is
+ * cheaper. One that shows only after the workload may not need its time either.
+ */
+export const smallestCluster: Reduction = async (run, firstFailing) => {
+  const { options, violationAtUs = options.runTimeUs } = run;
+  const { tidb, tikv, pd, plan, runTimeUs } = options;
+  if (plan.faults.length > 0 || tidb + tikv + pd === 3) return run;
+  const single = { ...options, tidb: 1, tikv: 1, pd: 1 };
+  const isAfterLoad = violationAtUs >= runTimeUs && runTimeUs > SHORTEST_RUN_US;
+  const shortest = isAfterLoad ? [endedAfter(single, SHORTEST_RUN_US)] : [];
+  return (await firstFailing([...shortest, single])) ?? run;
 };
 
 /** A seeded defect that began later now begins with the workload, and still spares the setup. */

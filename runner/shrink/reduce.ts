@@ -11,7 +11,7 @@ import { sizeFactorOf } from '../settings/production-sizes.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { aroundViolation } from './around-violation.ts';
 import type { FailingRun, FirstFailing, PlannedOptions, Reduction } from './failing-run.ts';
-import { largeCuts } from './large-cuts.ts';
+import { largeCuts, smallestCluster } from './large-cuts.ts';
 import {
   endSooner,
   FIRST_REDUCTIONS,
@@ -81,11 +81,17 @@ export async function reduce(
   }
 }
 
+/** The first trials of `reduce`, which are mostly much cheaper than the run itself. */
+export async function firstCuts(run: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
+  const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
+  return largeCuts(await lowerQuota(run, possible), possible);
+}
+
 async function reduceFully(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
   const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
-  const lowered = await largeCuts(await lowerQuota(start, possible), possible);
+  const lowered = await smallestCluster(await firstCuts(start, firstFailing), possible);
   const near = await possible(aroundViolation(lowered));
   const shorter = await singleEpisode(near ?? lowered, withFewSeeds);
   const cut = await cutAtViolation(shorter, possible);
