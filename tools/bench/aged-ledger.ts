@@ -3,7 +3,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { SECOND_US } from '../../base/time-units.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
@@ -23,17 +22,12 @@ import { assemble } from '../../runner/simulation/assemble.ts';
 import { startArguments } from '../build/start-script.ts';
 import type { Figures } from './figures.ts';
 import { cpuSeconds } from './long-run.ts';
+import { measureCommand } from './measured-command.ts';
 
 const CONFIG = join(packageRoot(), 'harness.config.yaml');
 const HOUR_US = 3600 * SECOND_US;
 const FIRST_SEED = 98_090_001;
 const SEEDS = 20;
-
-/** Each process of a command prints its CPU time and its peak memory as it exits. */
-const USAGE_HOOK = `--import=data:text/javascript,${encodeURIComponent(`
-  import { isMainThread } from 'node:worker_threads';
-  if (isMainThread) process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())));
-`)}`;
 
 /** Whole commands in turn. `BASELINE` names the program of another release for the default hour. */
 export async function startCost(program: string): Promise<Figures> {
@@ -52,15 +46,13 @@ export async function usageOf(
   seed = [`--seed=${FIRST_SEED}`],
 ): Promise<Figures> {
   const cwd = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
-  const args = [USAGE_HOOK, program, ...words.split(' '), ...seed, '--quiet'];
-  const { stderr } = await execa(process.execPath, args, { cwd });
+  const args = [...words.split(' '), ...seed, '--quiet'];
+  const { exitCode, stdout, stderr, ...usage } = await measureCommand(program, args, cwd);
+  if (exitCode !== 0) throw new Error(`${name} exited with ${exitCode}:\n${stdout}\n${stderr}`);
   rmSync(cwd, { recursive: true });
-  const usages = (stderr.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
-  const sum = (field: keyof NodeJS.ResourceUsage): number =>
-    usages.reduce((total, usage) => total + usage[field], 0);
   return {
-    [`${name}: CPU seconds`]: (sum('userCPUTime') + sum('systemCPUTime')) / SECOND_US,
-    [`${name}: peak memory, MiB`]: sum('maxRSS') / 1024,
+    [`${name}: CPU seconds`]: usage.cpuSeconds,
+    [`${name}: peak memory, MiB`]: usage.peakMib,
   };
 }
 

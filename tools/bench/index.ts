@@ -37,6 +37,7 @@ const ON_REQUEST: readonly string[] = [
   'long-fitted',
   'long-defects',
   'long-identity',
+  'long-shrinking',
   'long-soak',
   'long-laws',
   'long-comparisons',

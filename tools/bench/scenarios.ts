@@ -33,6 +33,7 @@ import { longRun, TIPOCKET_ONLY } from './long-run.ts';
 import { manyScenarios } from './many-scenarios.ts';
 import { startSizes, upgradeCost } from './production-sizes.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
+import { shrinkingCost } from './shrinking.ts';
 import { checkingCost } from './timestamp-cost.ts';
 
 /** Unpaced transfers without faults. */
@@ -94,6 +95,7 @@ export const SCENARIOS = {
   'long-client-defects': defectsSeenByClients,
   'long-defects': defectsInDefaultLedger,
   'long-comparisons': comparisonPower,
+  'long-shrinking': () => shrinkingCost(builtFile('cli.js')),
   'long-soak': () => largeSoak(builtFile('cli.js')),
   'long-laws': () => tryLaws(builtFile('cli.js')),
   'long-identity': () => defectIdentity(builtFile('cli.js')),
