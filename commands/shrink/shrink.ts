@@ -108,10 +108,8 @@ export interface NotReproduced {
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
   const { folder, stop, smaller, warn, failure = 1 } = request;
   const startedMs = performance.now();
-  const { start, failedCheck, wallSeconds, trialMs, traceChange } = await failureIn(
-    folder,
-    failure,
-  );
+  const saved = await failureIn(folder, failure);
+  const { start, failedCheck, wallSeconds, trialMs, traceChange } = saved;
   const { budgetMs = defaultBudgetMs(trialMs) } = request;
   request.begin?.(budgetMs, trialMs);
   if (traceChange !== undefined) warn(describeTraceChange(traceChange));
