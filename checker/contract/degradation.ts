@@ -2,7 +2,9 @@
  * A statement that degrades worse than on the base breaks no clause of the contract by itself. Its
  * scenario records what the base did, so that one server suffices to judge it, as in a bisection.
  */
+import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
+import { codeOf } from '../errors/errors.ts';
 import type { ExecutionRecord } from './execution.ts';
 import type { ContractFinding, ContractViolation } from './finding.ts';
 import {
@@ -50,12 +52,30 @@ export function figureOf(
 export function degradation(record: ExecutionRecord): ContractViolation | undefined {
   const { onBase } = record.scenario ?? {};
   if (onBase === undefined || record.result === 'reference') return undefined;
-  const { figure } = onBase;
-  const texts = figure ? otherFigure(record, onBase, figure) : otherOutcome(record, onBase);
+  const { figure, errorCode } = onBase;
+  let texts: Texts | undefined;
+  if (errorCode !== undefined) texts = otherCode(record, errorCode);
+  else texts = figure ? otherFigure(record, onBase, figure) : otherOutcome(record, onBase);
   return texts && { ...nameOf(onBase), suspects: onBase.operators, ...texts };
 }
 
 type Texts = Pick<ContractViolation, 'expected' | 'observed'>;
+
+/**
+ * Whether an error has a code only in its text. A client retries by the code, but releases have such
+ * errors too, so only the comparison with a base reports them.
+ */
+export function hidesCode({ error = '' }: ExecutionRecord, code: number): boolean {
+  return codeOf(error) === ER.UNKNOWN_ERROR && error.includes(`:${code}]`);
+}
+
+function otherCode(record: ExecutionRecord, code: number): Texts | undefined {
+  if (!hidesCode(record, code)) return undefined;
+  return {
+    expected: `error ${code}, as on the base`,
+    observed: `${subjectOf(record)} failed with error ${record.error}`,
+  };
+}
 
 function otherOutcome(record: ExecutionRecord, onBase: BaseOutcome): Texts | undefined {
   const outcome = quotaOutcomeOf(record);
@@ -100,7 +120,11 @@ type Name = Pick<ContractViolation, 'kind' | 'rule' | 'symptom'>;
 
 const EXCESS = { kind: 'excess memory', rule: 'quota.enforced' } as const;
 
-function nameOf({ escapes, holdsMore, outcome, figure }: BaseOutcome): Name {
+function nameOf({ escapes, holdsMore, outcome, figure, errorCode }: BaseOutcome): Name {
+  if (errorCode !== undefined) {
+    const symptom = `${ER.UNKNOWN_ERROR} where the base returns ${errorCode}`;
+    return { kind: 'wrong error', rule: 'quota.clean-cancel', symptom };
+  }
   if (figure?.name === 'seconds')
     return { kind: 'hang', rule: 'quota.ends', symptom: 'stops later than on the base' };
   if (figure !== undefined) {

@@ -47,6 +47,8 @@ export interface BaseOutcome {
   readonly escapes?: true;
   /** Present if that operator tracks more memory on the build, even without pressure. */
   readonly holdsMore?: true;
+  /** The code of its cancellation there, if the build has that code only in the text of error 1105. */
+  readonly errorCode?: number;
   /** Present if it ends alike on both builds under the same quota, and only a figure differs. */
   readonly figure?: BaseFigure;
 }

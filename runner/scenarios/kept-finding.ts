@@ -33,6 +33,7 @@ const ON_BASE = z.strictObject({
   operators: TEXTS,
   escapes: MARK,
   holdsMore: MARK,
+  errorCode: NUMBER.optional(),
   figure: z
     .strictObject({
       name: z.enum(['memory', 'disk', 'seconds']),

@@ -18,7 +18,6 @@ const DIFF_FORMAT = [
   '--no-ext-diff',
   '--no-color',
   '--relative',
-  '-U3',
   '--src-prefix=a/',
   '--dst-prefix=b/',
 ];
@@ -54,14 +53,20 @@ export interface Change {
 /**
  * Undefined unless the current folder is a checkout with both commits. A build of the checked-out
  * commit also has the changes that are not committed.
+ *
+ * @param context what the diff shows around each change: three lines, or its whole function
  */
-export function changeBetween({ build, base }: ComparedBuilds): Change | undefined {
+export function changeBetween(
+  { build, base }: ComparedBuilds,
+  context: 'lines' | 'function' = 'lines',
+): Change | undefined {
   const [, module] =
     /^module\s+(\S+)/m.exec(ifPossible(() => readFileSync('go.mod', 'utf8')) ?? '') ?? [];
   if (module === undefined || !build.commit || !base.commit) return undefined;
   const commits =
     build.commit === git('rev-parse', 'HEAD') ? [base.commit] : [base.commit, build.commit];
-  const text = git('diff', ...DIFF_FORMAT, ...commits, '--', '*.go', ':!*_test.go');
+  const around = context === 'lines' ? ['-U3'] : ['-U0', '--function-context'];
+  const text = git('diff', ...DIFF_FORMAT, ...around, ...commits, '--', '*.go', ':!*_test.go');
   if (text === undefined) return undefined;
   const diff = parseDiff(text);
   const packages = diff.map(({ path }) => posix.join(module, posix.dirname(path)));

@@ -58,14 +58,17 @@ export interface ShrinkLimits {
   smaller?(finding: ContractFinding): void;
 }
 
+export function isIrreducible({ scenario }: ContractFinding): boolean {
+  return (scenario?.onBase ?? scenario?.mustSpill) !== undefined;
+}
+
 /** Reduces a finding, and measures the rate of its script. */
 export async function shrinkFinding(
   repeater: Executor,
   original: ContractFinding,
   limits: ShrinkLimits,
 ): Promise<ShrunkFinding> {
-  const { onBase, mustSpill } = original.scenario ?? {};
-  const obstacle = (onBase ?? mustSpill) ? ONLY_WHOLE : repeater.obstacleTo(original);
+  const obstacle = isIrreducible(original) ? ONLY_WHOLE : repeater.obstacleTo(original);
   if (obstacle !== undefined)
     return { ...notRepeated(original, obstacle), candidates: 0, isComplete: false };
   repeater.begin();

@@ -14,8 +14,13 @@ import type { OutputFlags } from '../../../runner/request/common-flags.ts';
 import { EXIT } from '../../../runner/store/exit-code.ts';
 import { eachFinding, type FindingWork } from './each-finding.ts';
 import { notRepeated } from './repeater.ts';
-import { composeRepeated, linesOf } from './replay-findings.ts';
-import { AFTER_BUDGET_US, type ShrunkFinding, shrinkFinding } from './shrink-finding.ts';
+import { composeRepeated, linesOf, repeatWithProgress } from './replay-findings.ts';
+import {
+  AFTER_BUDGET_US,
+  isIrreducible,
+  type ShrunkFinding,
+  shrinkFinding,
+} from './shrink-finding.ts';
 
 const MANY_HANGS =
   'every candidate would leave a hung statement on this server: use --target=processes:<file>';
@@ -34,7 +39,10 @@ export async function shrinkFindings(
 ): Promise<number> {
   const changed: ContractFinding[] = [];
   const outcomes = await eachFinding(saved, flags, async (finding, work) => {
-    const shrunk = await shrinkWithProgress(finding, work, budgetMs * 1000);
+    const shrunk =
+      keep && isIrreducible(finding)
+        ? { ...(await repeatWithProgress(finding, work)), candidates: 0, isComplete: true }
+        : await shrinkWithProgress(finding, work, budgetMs * 1000);
     if (shrunk.rate.failed === 0) return shrunk;
     changed.push(withKnownDefect({ ...shrunk.finding, rate: shrunk.rate }));
     saved.update(changed);

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import type { Label } from '../../../rules/label.ts';
 import { notRepeated } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
 import { type LabelledFinding, labelByScripts, type ScriptRepeater } from './by-script.ts';
@@ -189,4 +190,26 @@ test('a base that is stopped under a script does not make its finding fail', asy
     labelled: () => expect.unreachable(),
   });
   expect(begun).toMatchObject([{ label: { name: 'unconfirmed', fails: false, build: { of: 1 } } }]);
+});
+
+test('a slow script that already fails the run leaves the time to a finding that waits', async () => {
+  const checker = new ContractChecker();
+  checker.add(leakOf('SELECT 1', 'cancelled'), 0);
+  checker.add({ ...leakOf('SELECT 2', 'cancelled'), operators: ['TopN'] }, 0);
+  let nowUs = 0;
+  const labels: Label[] = [];
+  await labelByScripts(
+    checker.findings().map((finding) => [finding]),
+    {
+      pairs: [{ build: always(), base: never() }],
+      untilUs: 10e6,
+      nowUs: () => (nowUs += 1e6),
+      stopping: () => false,
+      labelled: ({ label }) => labels.push(label),
+    },
+  );
+  expect(labels).toMatchObject([
+    { name: 'unconfirmed', fails: true, build: { failed: 3 } },
+    { name: 'regression' },
+  ]);
 });

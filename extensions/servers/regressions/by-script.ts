@@ -52,6 +52,8 @@ export interface ScriptWork {
   readonly untilUs: number;
   nowUs(): number;
   stopping(): boolean;
+  /** The number of such calls in the run, which share its chance of a false alarm; by default 1. */
+  readonly rounds?: number;
   /** Scripts with a lower rank are repeated first. */
   rankOf?(script: ContractFinding, isOwn: boolean): number;
   /** Whether the defect of a confirmed regression explains a finding too. */
@@ -92,8 +94,9 @@ export async function labelByScripts(
       if (results && (leftUs > 0 || own.indexOf(script) < 2)) {
         const share = (work.pairs.length * 2 ** -rank) / sum([...unfinished.values()]);
         const shareUs = leftUs * Math.min(1, share);
-        const test = new ScriptTest(script, scripts.length, sides, work);
-        const result = await test.run(shareUs, isFirst);
+        const test = new ScriptTest(script, scripts.length * (work.rounds ?? 1), sides, work);
+        const isAwaited = (): boolean => queue.some((one) => one.script === one.own[0]);
+        const result = await test.run(shareUs, isFirst, isAwaited);
         results.splice(isFirst ? 0 : results.length, 0, result);
       }
       if (work.stopping()) return;
@@ -140,8 +143,9 @@ class ScriptTest {
   /**
    * @param shareUs its part of the time that is left
    * @param isFirst whether it is the finding's own script, which is never tried only once
+   * @param isAwaited whether another finding has not been repeated at all
    */
-  async run(shareUs: number, isFirst: boolean): Promise<LabelledFinding> {
+  async run(shareUs: number, isFirst: boolean, isAwaited: () => boolean): Promise<LabelledFinding> {
     const { rates, work, scripts } = this;
     this.limitUs = Math.max(BASELINE_US, shareUs);
     const baselines = await this.prepare();
@@ -162,6 +166,8 @@ class ScriptTest {
       const spentUs = work.nowUs() - fromUs;
       if (side === 'build' && !isWorthMore(rates, spentUs, shareUs, isFirst ? TRIES.least : 1))
         break;
+      // Further repetitions would only rename a failure, while another defect could go unreported.
+      if (spentUs > shareUs && hasFailedAfresh(rates) && isAwaited()) break;
       if (side === 'build' && rates.build.failed === restartAfter) {
         const isFirstRestart = restartAfter++ === FAILURES_BEFORE_RESTART;
         const inherited = isFirstRestart && (await this.underOtherQuota(baselines.base));
@@ -255,6 +261,11 @@ class ScriptTest {
     const rate = label.build.of > 0 && { rate: label.build };
     return { ...(this.example ?? this.finding), ...rate, label: { ...label, reason } };
   }
+}
+
+/** Whether the script already fails the run, and has also failed after a restart. */
+function hasFailedAfresh(rates: BuildRates): boolean {
+  return rates.build.failed > FAILURES_BEFORE_RESTART && recursOnBuildAlone(rates);
 }
 
 function isWorthMore(

@@ -44,11 +44,11 @@ import { type Sides, usingPairs } from './sides.ts';
 import { withStackEvidence } from './stack-in-change.ts';
 
 /**
- * The comparison takes as long as the workload. It looks for degradations until the rest of that
- * time is needed for the labels: at least and at most these shares, and so much for each finding
- * that is no known defect.
+ * The comparison takes as long as the workload. The findings that are no known defect come first,
+ * with so much time each, and at most `mostShare` in all. The search for degradations then ends
+ * early enough to leave that time to its own candidates, and `leastShare` to the known defects.
  */
-const FOR_LABELS = { leastShare: 0.2, mostShare: 0.6, eachUs: 25 * SECOND_US };
+const FOR_LABELS = { leastShare: 0.1, mostShare: 0.6, eachUs: 40 * SECOND_US };
 
 /** A finding in so many statements is repeated by its seed if none of its scripts shows it. */
 const MANY_STATEMENTS = 4;
@@ -206,33 +206,42 @@ class Comparison {
     );
     // The comparison has as many servers as the search had, and at least one of each build.
     const count = Math.max(1, Math.floor(this.input.jobs / 2));
-    const unknown = due.filter((one) => !isKnown(one)).length;
-    await usingPairs(
-      count,
-      request.options,
-      { ...request, coverage: this.input.coverage },
-      async (pairs) => {
-        const leftUs = (candidates: number): number => {
-          const { leastShare, mostShare, eachUs } = FOR_LABELS;
-          const neededUs = leastShare * timeUs + ((unknown + candidates) * eachUs) / count;
-          return clock.untilUs - nowUs() - Math.min(neededUs, mostShare * timeUs);
-        };
-        const all = scriptsOf([...due, ...(await this.searchBoth(pairs, leftUs))], samples);
-        if (all.length > 0)
-          request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
-        const work: ScriptWork = {
-          ...clock,
-          pairs,
-          rankOf: rankerOf(all, samples),
-          isExplained: (one) => this.isExplained(one),
-          labelled: (one) => this.take(one),
-        };
-        for (const begun of await labelByScripts(all, work)) {
-          if (begun.label.name === 'regression') this.take(begun);
-          else this.open.set(begun.name, begun.label);
-        }
-      },
-    );
+    const { leastShare, mostShare, eachUs } = FOR_LABELS;
+    const neededUs = (findings: number): number => (findings * eachUs) / count;
+    const unknown = due.filter((one) => !isKnown(one));
+    const control = { ...request, coverage: this.input.coverage };
+    await usingPairs(count, request.options, control, async (pairs) => {
+      const rounds = unknown.length > 0 ? 2 : 1;
+      const untilUs = nowUs() + Math.min(neededUs(unknown.length), mostShare * timeUs);
+      await this.repeatFindings(unknown, { ...clock, pairs, rounds, untilUs });
+      if (request.stopping()) return;
+      const restUs = Math.max(0, clock.untilUs - nowUs());
+      const leftUs = (candidates: number): number =>
+        clock.untilUs -
+        nowUs() -
+        Math.min(leastShare * timeUs + neededUs(candidates), mostShare * restUs);
+      const added = await this.searchBoth(pairs, leftUs);
+      await this.repeatFindings([...added, ...due.filter(isKnown)], { ...clock, pairs, rounds });
+    });
+  }
+
+  private async repeatFindings(
+    findings: readonly ContractFinding[],
+    given: Omit<ScriptWork, 'labelled'>,
+  ): Promise<void> {
+    const all = scriptsOf(findings, this.samples);
+    if (all.length === 0) return;
+    this.request.say(`repeating ${counted(all.length, 'finding')} on both builds`);
+    const work: ScriptWork = {
+      ...given,
+      rankOf: rankerOf(all, this.samples),
+      isExplained: (one) => this.isExplained(one),
+      labelled: (one) => this.take(one),
+    };
+    for (const begun of await labelByScripts(all, work)) {
+      if (begun.label.name === 'regression') this.take(begun);
+      else this.open.set(begun.name, begun.label);
+    }
   }
 
   /** Resolves to the findings that the run did not have. */
@@ -281,7 +290,7 @@ class Comparison {
   /** Empty outside a checkout that has the commits of both builds. */
   private get diff(): readonly MarkedDiff[] {
     const { builds } = this.input;
-    this.change ??= (!builds.isIdentical && changeBetween(builds)?.diff) || [];
+    this.change ??= (!builds.isIdentical && changeBetween(builds, 'function')?.diff) || [];
     return this.change;
   }
 

@@ -21,6 +21,8 @@ interface Model {
   readonly overshoot?: number;
   /** Its time if it gets a KILL. */
   readonly killSeconds?: number;
+  /** The error of its cancellation. */
+  readonly error?: string;
 }
 
 const HEALTHY: Model = { sort: 14, reader: 2, least: 2 };
@@ -41,7 +43,8 @@ function serverOf(model: Model): QuotaRepeater {
       if (roomBytes >= needBytes)
         return { ...record, ...analyzed, ending: 'completed', memoryBytes: needBytes };
       if (roomBytes >= least * MIB) return { ...record, ending: 'spilled' };
-      return { ...record, ending: 'cancelled', memoryBytes: quotaBytes * overshoot };
+      const { error = '8175 cancelled' } = model;
+      return { ...record, ending: 'cancelled', error, memoryBytes: quotaBytes * overshoot };
     },
   };
 }
@@ -79,6 +82,16 @@ test('a lost spill is named with its operator and the quota of the base', async 
   expect(await differences({ least: 16 })).toEqual([
     'wrong error: cancelled where the base spills in Sort; the statement was cancelled; on the base it spilled and completed under 2.6 MiB',
   ]);
+});
+
+test('a cancellation that has lost its code is reported, unless the base has lost it too', async () => {
+  const error =
+    '1105 [executor:8175]Your query has been cancelled due to exceeding the allowed memory limit';
+  expect(await differences({ error })).toEqual([
+    `wrong error: 1105 where the base returns 8175 in Sort; the statement failed with error ${error}`,
+  ]);
+  expect(await differences({ error }, { error })).toEqual([]);
+  expect(await differences({}, { error })).toEqual([]);
 });
 
 test('memory that is counted twice is blamed on the operator that holds it', async () => {

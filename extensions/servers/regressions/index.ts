@@ -1,8 +1,9 @@
 /**
  * `--base`: after its workload, a run repeats what it has found on a second build.
  *
- *     the search's executions ─▶ samples.ts ─▶ degradation.ts ─┐
- *     the findings of the run ─────────────────────────────────┴▶ by-script.ts ─▶ by-seed.ts
+ *     1. the unknown findings of the run ─────────────────────────┐
+ *     2. the search's executions ─▶ samples.ts ─▶ degradation.ts ─┼▶ by-script.ts ─▶ by-seed.ts
+ *     3. the known defects of TiDB ───────────────────────────────┘
  *
  * `compare.ts` takes these steps, and `labelled-result.ts` applies their labels to the verdict.
  * `sides.ts` starts the two builds, and `evidence.ts` has the statistical test. `other-quotas.ts`

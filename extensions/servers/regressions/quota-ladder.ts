@@ -3,10 +3,12 @@
  * several times in one session, and with a KILL. It compares how each execution ends, and if they
  * end alike, their figures (`figure-differences.ts`).
  */
+
 import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
 import {
   changeBetween,
   comparableOutcomeOf,
+  hidesCode,
   quotaOutcomeOf,
 } from '../../../checker/contract/degradation.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
@@ -14,6 +16,7 @@ import { judge } from '../../../checker/contract/judge.ts';
 import { linesOfAny } from '../../../checker/contract/line-counts.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import type { BaseOutcome, QuotaOutcome, Scenario } from '../../../checker/contract/scenario.ts';
+import { codeOf } from '../../../checker/errors/errors.ts';
 import { isWrite } from '../../../reports/bug-report/repro-steps.ts';
 import type { FindingRepeater } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
@@ -115,6 +118,7 @@ export class QuotaLadder {
     const [build, base] = [quotaOutcomeOf(pair.build), quotaOutcomeOf(pair.base)];
     this.isCompared ||= build !== undefined && base !== undefined;
     const change = changeBetween(build, base);
+    if (base === 'cancelled' && this.nominateCode(pair)) return base;
     if (change === undefined) await this.nominateFigure(step, pair);
     else if (change === 'escapes' || step.quotaBytes >= LEAST_QUOTA_BYTES)
       await this.nominateOutcome(step, change);
@@ -143,6 +147,23 @@ export class QuotaLadder {
       else lacksBytes = bytes;
     }
     return fitsBytes;
+  }
+
+  /** Returns whether the build's error lacks the code of the base's. */
+  private nominateCode({ build, base }: Sides<ExecutionRecord>): boolean {
+    const errorCode = codeOf(base.error ?? '');
+    if (!hidesCode(build, errorCode)) return false;
+    const scenario = build.scenario as Scenario;
+    const { quotaBytes } = scenario;
+    const onBase = {
+      outcome: 'cancelled',
+      quotaBytes,
+      operators: this.suspects,
+      errorCode,
+    } as const;
+    this.hasEnded = true;
+    this.work.found({ ...build, scenario: { ...scenario, onBase } });
+    return true;
   }
 
   /** Most figures vary with the timing of workers, so one difference is no proof. */

@@ -42,7 +42,7 @@ export function explains(
 
 /** A degradation has several kinds, of which its quota decides. */
 function symptomOf(finding: ContractFinding): string {
-  if (isDegradation(finding))
+  if (isDegradation(finding) && finding.scenario?.onBase?.errorCode === undefined)
     return finding.scenario?.onBase?.escapes ? 'tracks less' : 'ends worse';
   return `${finding.rule} ${finding.kind} ${finding.parts.symptom}`;
 }

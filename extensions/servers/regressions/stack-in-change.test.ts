@@ -47,6 +47,24 @@ test('it does not if the line is unchanged, or only another goroutine is in it',
   ]);
 });
 
+test('a dead server fails the run if its stack has a changed function, but not another', () => {
+  const crashAt = (line: number): ContractFinding => {
+    const checker = new ContractChecker();
+    const crash = {
+      message: 'exit status 2',
+      value: 'killed',
+      stack: frame('executor.stop', line),
+    };
+    checker.add({ sql: 'SELECT 1', quotaBytes: 1, ending: 'disconnected', crash }, 0);
+    return checker.findings()[0] as ContractFinding;
+  };
+  expect(labelOf(crashAt(42))).toMatchObject({
+    fails: true,
+    changedLine: 'pkg/executor/sort.go:41',
+  });
+  expect(labelOf(crashAt(60)).fails).toBe(false);
+});
+
 test('it does not if the base has shown it, or if it is a known defect of TiDB', () => {
   expect(labelOf(panicWith(frame('executor.stop', 41)), 1).fails).toBe(false);
   expect(labelOf(panicWith(frame('session.appendNewJob', 41), '[executor:8175]')).fails).toBe(
