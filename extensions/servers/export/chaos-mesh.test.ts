@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
 import { ofVersion1 } from '../start/kubernetes/operators.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
@@ -15,6 +15,39 @@ function planned(fault: PlannedFault['fault'], target: string, parameters = {}):
 function templateOf(fault: PlannedFault): unknown {
   const { yaml } = toChaosMesh({ faults: [fault] }, WHERE);
   return (parse(yaml) as { spec: { templates: unknown[] } }).spec.templates.at(-1);
+}
+
+interface Template {
+  readonly name: string;
+  readonly templateType: string;
+  readonly deadline: string;
+  readonly children?: readonly string[];
+}
+
+/** The experiments that Chaos Mesh would run if it worked instantly, in whole seconds. */
+function timelineOf(templates: readonly Template[]): [kind: string, from: number, to: number][] {
+  const byName = new Map(templates.map((template) => [template.name, template]));
+  const timeline: [string, number, number][] = [];
+  const run = (name: string, startMs: number): number => {
+    const { templateType, deadline, children } = byName.get(name) as Template;
+    const limitMs = startMs + Number.parseFloat(deadline);
+    if (templateType.endsWith('Chaos'))
+      timeline.push([templateType, Math.round(startMs / 1000), Math.round(limitMs / 1000)]);
+    if (children === undefined) return limitMs;
+    const endMs =
+      templateType === 'Serial'
+        ? children.reduce((atMs, child) => run(child, atMs), startMs)
+        : Math.max(...children.map((child) => run(child, startMs)));
+    expect(endMs).toBeLessThan(limitMs);
+    return endMs;
+  };
+  run('plan', 0);
+  return timeline;
+}
+
+function templatesOf(faults: PlannedFault[], cluster = WHERE): Template[][] {
+  const documents = parseAllDocuments(toChaosMesh({ faults }, cluster).yaml);
+  return documents.map((document) => document.toJS().spec.templates);
 }
 
 function pods(operator: string, ...values: string[]) {
@@ -106,6 +139,34 @@ test('under Operator v2, which reverts a pod-failure, a kill is only a container
   );
   expect(yaml.match(/action: .*/g)).toEqual(['action: container-kill']);
   expect(yaml).toContain('key: pingcap.com/instance');
+});
+
+test('a long plan keeps its times, in small Workflows that start few branches at once', () => {
+  const faults = Array.from({ length: 1500 }, (_, i) => ({
+    ...planned('skew', 'tikv-0', { offsetUs: 1e6 }),
+    atUs: i * 50e6,
+    untilUs: i * 50e6 + 70e6,
+  }));
+  const workflows = templatesOf(faults);
+  expect(workflows.length).toBeGreaterThan(1);
+  for (const templates of workflows) expect(JSON.stringify(templates).length).toBeLessThan(2 ** 20);
+  expect(workflows.flat().filter(({ children = [] }) => children.length > 8)).toEqual([]);
+  expect(workflows.flatMap(timelineOf)).toEqual(
+    faults.map(({ atUs, untilUs }) => ['TimeChaos', atUs / 1e6, untilUs / 1e6]),
+  );
+});
+
+test.each([
+  ['v1', [0, 100, 140, 200]],
+  ['v2', [0, 100, 110, 200]],
+] as const)('under Operator %s, a skew resumes after a kill of its server', (operator, times) => {
+  const skew = { ...planned('skew', 'tikv-0', { offsetUs: 1e6 }), atUs: 0, untilUs: 200e6 };
+  const kill = { ...planned('kill', 'tikv-0'), atUs: 100e6, untilUs: 130e6 };
+  const timeline = templatesOf([skew, kill, planned('kill', 'tikv-1')], {
+    ...WHERE,
+    operator,
+  }).flatMap(timelineOf);
+  expect(timeline.flatMap(([kind, ...span]) => (kind === 'TimeChaos' ? span : []))).toEqual(times);
 });
 
 test('the container of the server is named', () => {

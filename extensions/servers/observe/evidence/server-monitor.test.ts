@@ -1,4 +1,5 @@
 /** The files of `testdata/` are excerpts of the log and the goroutine dumps of TiDB v8.5.0. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { notExamined } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { judge } from '../../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../../checker/contract/signature.ts';
+import { ServerLog } from '../../logs/server-log.ts';
 import { logOf } from '../../testing/sample-logs.ts';
 import { statementGoroutines } from './goroutines.ts';
 import { peakHeld } from './heap-profile.ts';
@@ -240,6 +242,12 @@ test('what another statement may own is no finding, and the result says so', asy
     expect.stringContaining('may belong to another session'),
     expect.stringContaining('a statement was still running'),
   ]);
+});
+
+test('a server whose output is already followed is not asked for a log file', async () => {
+  const { monitor } = await watched();
+  monitor.lateLogs = [new ServerLog('tidb-0')];
+  expect(monitor.sources(false).log.remark).toMatch(/^the output of tidb-0 contained no entry/);
 });
 
 test('only memory of this statement that survives a whole collection counts as held', () => {

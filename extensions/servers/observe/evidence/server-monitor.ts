@@ -19,7 +19,7 @@ import type { StatusPort } from './status-port.ts';
 /** The places where a server shows what its statements did. */
 export interface EvidenceSources {
   readonly log: ServerLog | undefined;
-  /** Only of a log that the user has named. */
+  /** Present only for a log that the user has named. */
   readonly watch?: LogWatch | undefined;
   readonly spills: SpillWatch | undefined;
   readonly status: Pick<StatusPort, 'goroutines' | 'heap' | 'address'> | undefined;
@@ -29,13 +29,13 @@ export interface EvidenceSources {
   othersMayBeSpilling(): Promise<boolean>;
 }
 
-/** How long things must stay as they are, in ms. */
+/** How long a leak or a hang must last before it counts, in ms. */
 export interface Patience {
   /** Longer than the 3 s after which a waiting reader looks for a kill signal. */
   readonly firstMs: number;
-  /** For a place at which that time has shown a defect before. */
+  /** The shorter wait at a code location that has already outlasted `firstMs`. */
   readonly againMs: number;
-  /** For statements that are still running. */
+  /** The wait for statements that are still running. */
   readonly busyMs: number;
 }
 
@@ -44,10 +44,10 @@ const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
 const MAX_PROFILES = 30;
 const SPINNING_DUMPS = 4;
 
-/** A row container names its files otherwise. Source: TiDB `util/chunk/chunk_in_disk.go`. */
+/** The files of a row container have other names. Source: TiDB `util/chunk/chunk_in_disk.go`. */
 const CHUNK_FILE = /^defaultChunkDataInDiskByChunksPath/;
 
-/** A FATAL entry from the main goroutine is of no statement. `servers.stayed-up` checks it. */
+/** A FATAL entry of the main goroutine belongs to no statement. `servers.stayed-up` checks it. */
 const FAILED_START = /^main\.main$/m;
 
 export type Leak = Pick<Aftermath, 'leakedFiles' | 'leaksOnlyChunks' | 'leakedGoroutines'>;
@@ -68,13 +68,13 @@ const OLD = Symbol('old');
  * Watches one TiDB server from outside, and attributes what it sees to executions of type `Origin`.
  */
 export class ServerMonitor<Origin> {
-  /** Without a file, the logs that a command or Kubernetes delivers, of all SQL servers. */
+  /** The logs of all SQL servers that a command or Kubernetes delivers. A log file overrides them. */
   lateLogs: readonly ServerLog[] = [];
-  /** Beside other statements, the first to end after a file has appeared need not be its owner. */
+  /** Finds the writer of a file. With concurrent statements, that need not be the next one to end. */
   writerAt: (modifiedMs: number) => Origin | undefined = () => undefined;
   /** By file name or goroutine id. */
   private origins = new Map<string, Origin | typeof OLD>();
-  /** By the same keys: when each was first seen, and when first without a statement to own it. */
+  /** When each file or goroutine was first seen, and when it was first seen without an owner. */
   private seenMs = new Map<string, number>();
   private orphanedMs = new Map<string, number>();
   /** The files and workers of the latest look that are neither old nor reported. */
@@ -113,7 +113,7 @@ export class ServerMonitor<Origin> {
     this.ignoreSeen();
   }
 
-  /** Those that have appeared since the last look belong to a hung statement, and are no leak. */
+  /** New files and goroutines belong to a hung statement, and therefore are not a leak. */
   async ignoreNew(): Promise<void> {
     await this.look(OLD);
   }
@@ -156,13 +156,13 @@ export class ServerMonitor<Origin> {
   }
 
   /**
-   * The leaks that show while other statements run: what is older than all of those, and has stayed
-   * so since an earlier call.
+   * The leaks that show while other statements run. A file or a goroutine has leaked if it is older
+   * than every running statement, both now and at an earlier call.
    *
-   * @param runningSinceMs by the process list, which omits other users and the server's own SQL
+   * @param runningSinceMs from the process list, which omits other users and the server's own SQL
    */
   async orphans(runningSinceMs: number, latest: Origin): Promise<Map<Origin, Leak>> {
-    // A dump may show any moment of its duration, so that does not count as patience.
+    // A dump may show any moment of its duration, so that duration does not count as waiting.
     const lookedMs = performance.now();
     const { files, goroutines } = await this.look(latest);
     const nowMs = performance.now();
@@ -189,7 +189,7 @@ export class ServerMonitor<Origin> {
   }
 
   /**
-   * The process ends, and leaves its files. Returns the executions that still had some, or workers.
+   * The process ends, and leaves its files. Returns the executions that still had files or workers.
    */
   forgetUndecided(): Set<Origin> {
     const origins = this.undecided.map((key) => this.origins.get(key) ?? OLD);
@@ -218,7 +218,7 @@ export class ServerMonitor<Origin> {
 
   /**
    * The stacks of the running statement, if successive dumps show all its goroutines blocked in the
-   * same places. Undefined as soon as one can run.
+   * same places. Undefined as soon as a goroutine can run.
    *
    * @param wasKilled a place that blocks a statement until its KILL need not block it afterwards
    */
@@ -264,14 +264,14 @@ export class ServerMonitor<Origin> {
   }
 
   /**
-   * Profiles the heap from now on. The function that it resolves to ends that, and gives the peak.
+   * Profiles the heap from now on. The returned function stops profiling, and gives the peak.
    */
   async profileHeap(): Promise<() => Promise<LiveMemory | undefined>> {
     const { status } = this.evidence;
     const profiles = [await status?.heap()];
     let isOver = status === undefined;
     const sample = async (): Promise<LiveMemory | undefined> => {
-      // Each profile costs the server a collection, so they become rarer.
+      // Each profile costs the server a garbage collection, so the intervals grow.
       for (let pauseMs = 5; !isOver && profiles.length < MAX_PROFILES; pauseMs *= 1.5) {
         await sleep(Math.min(pauseMs, this.patience.firstMs));
         const [profile, goroutines] = await Promise.all([status?.heap(), this.newGoroutines()]);
@@ -297,7 +297,7 @@ export class ServerMonitor<Origin> {
     const ofLog = watch && !log?.gap ? watch.source : log && sourceOf(log.gap);
     const silence = this.hasDump ? undefined : `${status?.address} gave no goroutine dump`;
     return {
-      log: ofLog ?? { state: 'not given', remark: "add --log with the server's tidb.log" },
+      log: ofLog ?? { state: 'not given', remark: this.whyNoLog() },
       tmpStorage: this.tmpStorageSource(hasSpilled),
       statusPort: status
         ? sourceOf(silence ?? this.caveats.statusPort)
@@ -306,6 +306,12 @@ export class ServerMonitor<Origin> {
             remark: "add --status-address with the host and port of the server's status port",
           },
     };
+  }
+
+  private whyNoLog(): string {
+    if (this.lateLogs.length === 0) return "add --log with the server's tidb.log";
+    const nodes = this.lateLogs.map(({ node }) => node).join(', ');
+    return `the output of ${nodes} contained no entry of TiDB's log during the run`;
   }
 
   private tmpStorageSource(hasSpilled: boolean): EvidenceSource {
@@ -329,9 +335,9 @@ export class ServerMonitor<Origin> {
   private async lastingRemains(latest: Origin): Promise<Remains> {
     const fromMs = performance.now();
     const first = await this.look(latest);
-    // Goroutines that begin later are of other statements, unless one of these has started them.
+    // A later goroutine belongs to another statement, unless one of these goroutines started it.
     const ids = new Set(first.goroutines.map(({ id }) => id));
-    // However long a dump takes, the patience must lie between two of them.
+    // However long a dump takes, the whole wait must lie between two dumps.
     let idleSinceMs = performance.now();
     let lookedMs = fromMs;
     for (let left = first, pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 500)) {

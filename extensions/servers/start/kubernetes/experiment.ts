@@ -1,5 +1,5 @@
 import type { PlannedFault } from '../../../../nemesis/faults/fault.ts';
-import { parametersOf } from '../../../../nemesis/faults/fault-kinds.ts';
+import { type FaultName, parametersOf } from '../../../../nemesis/faults/fault-kinds.ts';
 import { isRole } from '../../../../nemesis/faults/targets.ts';
 import { FAULT_SUPPORT, isSupportedBy, type SupportedBy } from '../../fault/fault-support.ts';
 import { COMPONENTS, componentOf, type OperatedCluster, POD_LABELS } from './operators.ts';
@@ -69,6 +69,14 @@ export function experimentFor(
   if (role !== undefined) return `it cannot find the ${role}: name a member, such as pd-0`;
   if (!isSupportedBy('chaosMesh', fault)) return FAULT_SUPPORT[fault].chaosMesh;
   return TRANSLATIONS[fault](planned, cluster);
+}
+
+/**
+ * Whether the experiment ends with the process of its server. Chaos Mesh injects an experiment once,
+ * and goes on reporting it as injected. Source: `controllers/common/records/controller.go`.
+ */
+export function livesInProcess(fault: FaultName): boolean {
+  return fault === 'skew' || fault === 'stall_disk';
 }
 
 /** Keeps a pod down by swapping its image. TiDB Operator v2 reverts that. */

@@ -21,7 +21,7 @@ import type { ServerLog } from '../../logs/server-log.ts';
 import type { Intent, Servers, ServersUptime } from '../servers.ts';
 import { ApiServer, asUsageError, reasonOf } from './api-server.ts';
 import { chaosFor, listChaos } from './chaos-object.ts';
-import { experimentFor } from './experiment.ts';
+import { type Experiment, experimentFor, livesInProcess } from './experiment.ts';
 import { inspectFailover } from './failover.ts';
 import { inspectFaults, inspectPermissions } from './inspect.ts';
 import { ClusterLease } from './lease.ts';
@@ -31,7 +31,7 @@ import { PodStates } from './pod-states.ts';
 import { type FoundCluster, findCluster, type Member } from './pods.ts';
 
 const POLL_MS = 1000;
-/** Without a successful poll for so long, the run ends. One request may time out within it. */
+/** The run ends after this time without a successful poll. It allows for one request timeout. */
 const BLIND_LIMIT_MS = 20_000;
 /** Time for the faults of an earlier run to go away, and for their servers to come back. */
 const RECOVERY_MS = 300_000;
@@ -49,7 +49,7 @@ export class KubernetesServers implements Servers {
   private positions: LogPositions | undefined = undefined;
   private lease: ClusterLease | undefined = undefined;
   private hasChaosMesh = false;
-  /** Why the objects of Chaos Mesh cannot be listed. That matters only to a run with faults. */
+  /** Why the objects of Chaos Mesh cannot be listed. This matters only to a run with faults. */
   private chaosMeshError: string | undefined = undefined;
   private readonly roles: PdRoles;
   private polledMs = performance.now();
@@ -112,7 +112,7 @@ export class KubernetesServers implements Servers {
     }
   }
 
-  /** On a TiKV, which every kind of fault can hit, and whose loss a cluster should tolerate. */
+  /** The samples hit a TiKV, because it supports every kind of fault, and its loss is tolerated. */
   async sampleFaults(): Promise<readonly PlannedFault[]> {
     const [{ name = '' } = {}] = [...this.membersOf('tikv'), ...this.nodes];
     const kinds = this.hasChaosMesh ? faultsSupportedBy('chaosMesh') : (['kill'] as const);
@@ -320,15 +320,23 @@ export class KubernetesServers implements Servers {
     });
   }
 
-  private faultOn(planned: PlannedFault, [member]: readonly Member[]): PodFault {
+  private faultOn(planned: PlannedFault, members: readonly Member[]): PodFault {
     const { api, cluster, states } = this;
-    const experiment = experimentFor(planned, cluster);
-    if (typeof experiment === 'string' || member === undefined) {
+    const [member] = members;
+    if (typeof experimentFor(planned, cluster) === 'string' || member === undefined) {
       throw new Error(`${planned.fault} of ${planned.target} should have been refused`);
     }
-    const newChaos = () => chaosFor(experiment, planned, cluster.cluster);
-    if (planned.fault !== 'kill') return new ChaosMeshFault(planned.target, api, newChaos());
-    return new PodKill({ api, states, member, newChaos: this.hasChaosMesh ? newChaos : undefined });
+    const newChaos = (fault: PlannedFault) =>
+      chaosFor(experimentFor(fault, cluster) as Experiment, fault, cluster.cluster);
+    if (planned.fault === 'kill') {
+      const newKill = this.hasChaosMesh ? () => newChaos(planned) : undefined;
+      return new PodKill({ api, states, member, newChaos: newKill });
+    }
+    // The rules of a network fault are kept in pods, and name the addresses of the other pods.
+    const carriers = livesInProcess(planned.fault)
+      ? () => members.map((each) => states.processOf(each))
+      : () => this.nodes.map((each) => states.podIdOf(each));
+    return new ChaosMeshFault({ api, planned, newChaos, carriers });
   }
 
   private membersOf(component: Member['kind']): Member[] {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { type CheckResult, compose } from '../../../../checker/checker.ts';
 import { ContractChecker } from '../../../../checker/contract/contract-checker.ts';
 import { UNATTRIBUTED } from '../../../../checker/contract/execution.ts';
@@ -22,17 +22,20 @@ import {
   type ExistingMariaDb,
   startExistingMariaDb,
 } from '../../../../testing/programs/existing-mariadb.ts';
-import { sampleFault } from '../../fault/fault-support.ts';
+import { faultsSupportedBy, sampleFault } from '../../fault/fault-support.ts';
 import { assembleTarget } from '../../run/assemble-target.ts';
 import { startFreezableProxy } from '../../testing/freezable-proxy.ts';
 import { KubernetesApi } from '../../testing/kubernetes/api-server.ts';
 import { Controllers } from '../../testing/kubernetes/controllers.ts';
-import { definitionOf } from '../../testing/kubernetes/mock-chaos-mesh.ts';
+import { definitionOf, HAS_REAL_DEFINITIONS } from '../../testing/kubernetes/definitions.ts';
 import { podsOf } from '../../testing/kubernetes/operator-pods.ts';
 import { MockPd } from '../../testing/mock-pd.ts';
 import { ApiServer } from './api-server.ts';
+import { chaosFor } from './chaos-object.ts';
+import { type Experiment, experimentFor } from './experiment.ts';
 import { KubernetesServers } from './kubernetes-servers.ts';
 import { ClusterLease } from './lease.ts';
+import { ofVersion1 } from './operators.ts';
 
 const POLLING = { timeout: 120_000, interval: 300 };
 const PD_PORT = 2379;
@@ -48,7 +51,7 @@ let controllers: Controllers;
 beforeAll(async () => {
   [database, pd] = await Promise.all([startExistingMariaDb(), MockPd.start(), kubernetes.start()]);
   const pods = [
-    ...['plain', 'panic', 'stubborn', 'long', 'hang', 'late'].flatMap((cluster) =>
+    ...['plain', 'panic', 'stubborn', 'long', 'hang', 'late', 'again'].flatMap((cluster) =>
       podsOf('v1', cluster),
     ),
     ...['two', 'ready'].flatMap((cluster) => podsOf('v2', cluster)),
@@ -231,6 +234,65 @@ describe.concurrent('with Chaos Mesh', () => {
     expect((await controllers.statusOf('long-tikv-1'))?.restartCount).toBe(0);
   });
 
+  test('a fault is injected again after a restart that has removed it', async ({ expect }) => {
+    const address = parseClusterAddress('kubernetes:default/again');
+    const servers = await KubernetesServers.open(address, () => {});
+    const faults = (['skew', 'loss'] as const).map(
+      (fault) => servers.arm({ ...sampleFault(fault, 'tikv-1'), untilUs: 600e6 }) as ArmedFault,
+    );
+    const counts = () =>
+      ['TimeChaos', 'NetworkChaos'].map(
+        (kind) => injectionsInto('again').filter((injection) => injection.kind === kind).length,
+      );
+    for (const fault of faults) fault.inject();
+    await expect.poll(() => faults.every((fault) => fault.isActive()), POLLING).toBe(true);
+    // The network of a pod outlives its process.
+    controllers.exit('again-tikv-1', 137);
+    await expect.poll(counts, POLLING).toEqual([2, 1]);
+    const metadata = { name: 'again-tikv-1', namespace: 'default' };
+    await controllers.objects.delete({ apiVersion: 'v1', kind: 'Pod', metadata });
+    await expect.poll(counts, POLLING).toEqual([3, 2]);
+    const effect = 'as reported by Chaos Mesh, and injected again after a restart';
+    await expect
+      .poll(() => faults.map((fault) => fault.effect?.()), POLLING)
+      .toEqual([effect, effect]);
+    for (const fault of faults) fault.heal();
+    await expect.poll(() => faults.every((fault) => fault.isOver()), POLLING).toBe(true);
+    await servers.stop();
+  });
+
+  test('the API server keeps every field of every kind of fault', async ({ expect }) => {
+    const cluster = ofVersion1('default', 'absent');
+    const storedSpecOf = async (object: ReturnType<typeof chaosFor>) => {
+      const metadata = { ...object.metadata, namespace: 'default' };
+      return (await controllers.objects.create({ ...object, metadata }, undefined, 'All')).spec;
+    };
+    for (const fault of faultsSupportedBy('chaosMesh')) {
+      const planned = sampleFault(fault, 'tikv-0');
+      const object = chaosFor(experimentFor(planned, cluster) as Experiment, planned, 'absent');
+      expect(await storedSpecOf(object)).toMatchObject(object.spec);
+      const misspelt = await storedSpecOf({ ...object, spec: { ...object.spec, mdoe: 'all' } });
+      expect('mdoe' in misspelt).toBe(!HAS_REAL_DEFINITIONS);
+    }
+  });
+
+  test.for([['--run-time=24h', '--nemesis=random_kill,subcritical_skews'], ['--run-time=1h']])(
+    'the API server keeps the whole export of a plan with %s',
+    async (flags, { expect }) => {
+      const plan = join(folder, `plan-${plans++}.yaml`);
+      const wavetank = (...args: string[]) => execa(process.execPath, [PROGRAM, ...args]);
+      writeFileSync(
+        plan,
+        (await wavetank('plan', 'ledger', '--seed=7', '--no-config', ...flags)).stdout,
+      );
+      const { stdout } = await wavetank('export', `--chaos-mesh=${plan}`);
+      const workflows = parseAllDocuments(stdout).map((document) => document.toJS());
+      expect(workflows).not.toEqual([]);
+      for (const workflow of workflows)
+        expect((await controllers.objects.create(workflow)).spec).toMatchObject(workflow.spec);
+    },
+  );
+
   test('a TiKV panic, which exits with 1, makes the run invalid', async ({ expect }) => {
     const { verdict, causes } = await run('panic', [], async () => {
       controllers.exit('panic-tikv-1', 1);
@@ -257,7 +319,7 @@ describe.concurrent('with Chaos Mesh', () => {
     expect(servers.uptime().crashes).toMatchObject([{ node: 'tikv-1' }]);
   });
 
-  test('a crash that only the log shows is a finding too', async () => {
+  test('a crash that only the log shows is reported too', async () => {
     const servers = await KubernetesServers.open(
       parseClusterAddress('kubernetes:default/plain'),
       () => {},

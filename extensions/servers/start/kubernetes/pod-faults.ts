@@ -1,3 +1,4 @@
+import type { PlannedFault } from '../../../../nemesis/faults/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import { type ApiServer, reasonOf } from './api-server.ts';
 import { type Chaos, ChaosObject, INJECTION_LIMIT_MS } from './chaos-object.ts';
@@ -19,25 +20,53 @@ export interface PodFault extends ArmedFault {
   restore(): Promise<void>;
 }
 
-/** A network, clock or disk fault. Only Chaos Mesh can see whether it is injected. */
+export interface ChaosMeshOptions {
+  readonly api: ApiServer;
+  readonly planned: PlannedFault;
+  /** A new object for the fault, or for its remainder. */
+  newChaos(fault: PlannedFault): Chaos;
+  /** Identifies the processes or pods that carry the fault. An entry is undefined during a restart. */
+  carriers(): readonly (string | undefined)[];
+}
+
+/**
+ * A network, clock or disk fault. Only Chaos Mesh can see whether it is injected. A restart removes
+ * the fault without Chaos Mesh noticing, so the fault is then injected again.
+ */
 export class ChaosMeshFault implements PodFault {
+  readonly hit: string;
   private object: ChaosObject | undefined = undefined;
+  /** The carriers at the creation of the object. */
+  private carriers = '';
+  private hasTakenEffect = false;
+  private wasInterrupted = false;
   private startedMs = Number.POSITIVE_INFINITY;
   private endedMs = Number.POSITIVE_INFINITY;
+  private isEnding = false;
 
-  constructor(
-    readonly hit: string,
-    private readonly api: ApiServer,
-    private readonly chaos: Chaos,
-  ) {}
+  constructor(private readonly options: ChaosMeshOptions) {
+    this.hit = options.planned.target;
+  }
 
   inject(): undefined {
     this.startedMs = performance.now();
-    this.object = new ChaosObject(this.api, this.chaos);
+    this.create(this.options.planned);
   }
 
   async poll(): Promise<void> {
-    await this.object?.poll();
+    const { object } = this;
+    if (object === undefined) return;
+    await object.poll();
+    this.hasTakenEffect ||= object.wasInjected;
+    const carriers = this.options.carriers();
+    if (this.isEnding || carriers.join() === this.carriers) return;
+    this.wasInterrupted = true;
+    const { planned } = this.options;
+    const atUs = planned.atUs + Math.round(performance.now() - this.startedMs) * 1000;
+    if (carriers.includes(undefined) || atUs >= planned.untilUs) return;
+    // Two objects at once could add their effects up.
+    if (object.isGone) this.create({ ...planned, atUs });
+    else await object.delete();
   }
 
   heal(): void {
@@ -49,15 +78,16 @@ export class ChaosMeshFault implements PodFault {
   }
 
   async restore(): Promise<void> {
+    this.isEnding = true;
     await this.object?.delete();
   }
 
   isActive(): boolean {
-    return this.object?.wasInjected === true;
+    return this.hasTakenEffect;
   }
 
   isOver(): boolean {
-    return this.object?.isGone === true;
+    return this.isEnding && this.object?.isGone === true;
   }
 
   isHopeless(): boolean {
@@ -69,7 +99,17 @@ export class ChaosMeshFault implements PodFault {
   }
 
   effect(): string {
-    return this.isActive() ? 'as reported by Chaos Mesh' : '';
+    if (!this.isActive()) return '';
+    const reported = 'as reported by Chaos Mesh';
+    if (!this.wasInterrupted) return reported;
+    const isBack = this.object?.wasInjected && this.options.carriers().join() === this.carriers;
+    return `${reported}, ${isBack ? 'and injected again after' : 'until'} a restart`;
+  }
+
+  private create(fault: PlannedFault): void {
+    const { api, newChaos, carriers } = this.options;
+    this.carriers = carriers().join();
+    this.object = new ChaosObject(api, newChaos(fault));
   }
 }
 

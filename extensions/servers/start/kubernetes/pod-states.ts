@@ -86,6 +86,13 @@ export class PodStates {
     return `${this.podOf(member)?.metadata.uid} ${containerID} ${restartCount}`;
   }
 
+  /** Identifies the pod, whose network outlives its processes; undefined while it is replaced. */
+  podIdOf(member: Member): string | undefined {
+    const { metadata, status } = this.podOf(member) ?? {};
+    const isRunning = status?.phase === 'Running' && metadata?.deletionTimestamp === undefined;
+    return isRunning ? metadata?.uid : undefined;
+  }
+
   /** Whether the kubelet is delaying the next restart, by up to five minutes. */
   isBackingOff(member: Member): boolean {
     return this.containerOf(member)?.state?.waiting?.reason === 'CrashLoopBackOff';

@@ -1,7 +1,6 @@
 import type { CoreV1Api, KubernetesObject, KubernetesObjectApi } from '@kubernetes/client-node';
+import { API, chaosDefinitions, KINDS } from './definitions.ts';
 
-const API = 'chaos-mesh.org/v1alpha1';
-const KINDS = ['PodChaos', 'NetworkChaos', 'TimeChaos', 'IOChaos'];
 const FINALIZER = 'chaos-mesh/records';
 
 interface Selector {
@@ -13,6 +12,8 @@ interface ChaosRecord {
   readonly id: string;
   readonly phase: 'Injected' | 'Not Injected';
   readonly injectedCount: number;
+  readonly recoveredCount: number;
+  readonly selectorKey: string;
 }
 
 interface Chaos extends KubernetesObject {
@@ -45,7 +46,7 @@ export class MockChaosMesh {
 
   /** Creates the resource definitions, and waits until they are served. */
   async install(): Promise<void> {
-    for (const kind of KINDS) await this.objects.create(definitionOf(API, kind));
+    for (const definition of chaosDefinitions()) await this.objects.create(definition);
     while (!this.isInstalled) {
       this.isInstalled = await this.list().then(
         () => true,
@@ -112,19 +113,8 @@ export class MockChaosMesh {
       id: metadata?.name ?? '',
       phase: 'Not Injected',
       injectedCount: 0,
+      recoveredCount: 0,
+      selectorKey: '.',
     }));
   }
-}
-
-/** A custom resource definition that accepts any fields. */
-export function definitionOf(apiVersion: string, kind: string, plural = kind.toLowerCase()) {
-  const [group, name] = apiVersion.split('/');
-  const openAPIV3Schema = { type: 'object', x_kubernetes_preserve_unknown_fields: true };
-  const version = { name, served: true, storage: true, schema: { openAPIV3Schema } };
-  return {
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.${group}` },
-    spec: { group, scope: 'Namespaced', names: { kind, plural }, versions: [version] },
-  };
 }
