@@ -17,6 +17,10 @@
  * Unlike other cases, this case checks each response at once, because the next statement depends on
  * the model's state. The history records those comparisons. The model shares no code with the
  * simulated executor.
+ *
+ * Large self-joins are compared only with equivalent queries, and trailing zeros of numbers are not
+ * compared. The generator leaves out several windows in one query, DISTINCT with OFFSET, NULL in a
+ * TIMESTAMP that is NOT NULL, and an assignment that reads a column which another assignment sets.
  */
 
 import { cached } from '../../base/cached.ts';

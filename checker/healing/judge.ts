@@ -9,6 +9,10 @@
  *
  * PD may start new work forever, so each rule waits only for the problems that its first snapshot
  * shows. A cluster that has already healed therefore costs one snapshot.
+ *
+ * The check is skipped after a crash of TiKV or PD, on a PD that is too old, and if
+ * `max-store-down-time` is below 20 s. Balance is not checked if its scheduler is off, or if stores
+ * have weights or labels.
  */
 
 import { SECOND_US } from '../../base/time-units.ts';

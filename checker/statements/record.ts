@@ -10,6 +10,11 @@
  *
  * A declaration holds what the client knows when it sends the statement: that an account has one
  * row, but not its balance. What depends on other transactions is judged by `../timestamps/`.
+ *
+ * A write to a row that another transaction has locked must not succeed. TiKV can lose a
+ * pessimistic lock, however, so that rule is skipped after a fault, a region change or the lock's
+ * TTL. Without PD's API, region changes are invisible, and such a write makes the run unknown. The
+ * errors of DDL and of the setup's settings are only listed, because a server may lack a feature.
  */
 import type { QueryResult, TxnInfo } from '../../cluster/shared/session.ts';
 import type { ServerStatement } from '../../rules/server-evidence.ts';

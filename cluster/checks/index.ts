@@ -39,6 +39,20 @@
  * what the invariants record.
  *
  * The checks of the clients' history are in `checker/`.
+ *
+ * ## What these checks leave out
+ *
+ * - Runs of applications have no state, liveness or final audit.
+ * - The rules for responses check the number of rows that a coprocessor program reads, but never
+ *   its output. The replay of a failure checks all of the largest scans only in its last minute.
+ * - The event budget cannot see a loop inside a single event, which only a soak's `--timeout` ends.
+ * - The lock audit leaves out autocommit statements, MySQL's behaviour, and statements with joins,
+ *   subqueries, functions, conversions or collations.
+ * - The final audit does not check that a peer which never learns of its removal is destroyed, that
+ *   wait-for edges expire, or that the GC safe point advances on schedule.
+ * - The memory audit shares the size formulas for a chunk with the trackers, so it cannot find an
+ *   error in them. It also trusts the running totals of HashAgg's workers, and of write buffers
+ *   with more than 1,024 writes.
  */
 
 export { InvariantError, InvariantsFailed, violationIn } from './assertions.ts';

@@ -2,6 +2,9 @@
  * The planned restart of one node, on any target. Source: TiUP `upgradeInstance`.
  *
  *     evict its leaders ─▶ SIGTERM ─▶ start it once it has exited ─▶ remove the eviction
+ *
+ * Unlike TiUP, Wavetank neither raises PD's scheduling limits nor waits for leaders to return. A
+ * simulated process exits at once, so a simulated TiDB does not wait for open transactions.
  */
 import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';

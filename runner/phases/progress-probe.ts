@@ -1,3 +1,7 @@
+/**
+ * Commits writes to a table of its own, for `progress.with-quorum`. That check requires nothing
+ * while a node is slow or partly reachable, because such a node may remain the leader.
+ */
 import { NO_QUOTA, setQuota } from '../../cases/shared/pressure/session-quota.ts';
 import { failureText, ignoreFailure } from '../../cases/shared/responses.ts';
 import type { QuorumProgress } from '../../checker/causes/quorum-progress.ts';

@@ -9,6 +9,9 @@
  * Pressure must not change what later statements see, but even a cancelled INSERT uses up values of
  * AUTO_INCREMENT. Such a statement runs once with ample memory, and its pressure is postponed until
  * the script no longer needs its table.
+ *
+ * Scripts do not measure peak memory, so only the search finds a quota that is not enforced. A
+ * finding that needs a temporary table may not recur.
  */
 
 import { ER } from '../../../base/error-codes.ts';

@@ -1,3 +1,12 @@
+/**
+ * Finds the true cause of each failed request. Three kinds of excuse are less exact than the
+ * others:
+ *
+ * - A timeout or a missing leader is excused by any fault on the region's stores, for up to 13
+ *   minutes after the last fault.
+ * - A lost lock is excused by a leader change, split or merge of any region during the transaction.
+ * - A long wait is excused by the table of faults, as on real servers.
+ */
 import { SECOND_US } from '../../../base/time-units.ts';
 import { guardMethods } from '../../../rules/guard.ts';
 import type { FailedAttempt } from '../../shared/failed-request.ts';

@@ -64,6 +64,19 @@
  * - A quotient converted to a string, such as `CONCAT(1 / 3)`. TiDB: up to nine more digits,
  *   truncated: `0.3333333`. Here: the displayed digits: `0.3333` (DECIMAL is not stored in MySQL's
  *   nine-digit groups; ROUND gives the same result in both).
+ * - `USE_INDEX_MERGE` over its quota on v6.5.0. TiDB: crashes. Here: cancels the statement (quota
+ *   tests need the server).
+ * - `ALTER TABLE … DROP PRIMARY KEY, ADD PRIMARY KEY`. TiDB: refuses it. Here: replaces the key
+ *   (migrations need that).
+ * - A connection that names no database. TiDB: has none until USE. Here: starts in `test`.
+ * - `SHARD_ROW_ID_BITS` and `PRE_SPLIT_REGIONS`. TiDB: scatters row ids over regions. Here:
+ *   ignored.
+ * - `ROW_COUNT()` after an UPDATE that changed nothing, for clients that request found rows. TiDB:
+ *   counts the rows found. Here: counts the rows changed.
+ * - Under `serve`, a lock wait whose timeout is no longer than `--hurry`. TiDB: times out after
+ *   that time. Here: times out immediately.
+ * - The reused chunks of a Selection or a Projection. TiDB: tracks their memory. Here: tracks only
+ *   those of a Projection below an aggregation.
  */
 
 import { ER } from '../../../base/error-codes.ts';

@@ -2,6 +2,9 @@
  * Decides whether a request has worked. Its status is not enough: a service that has lost its
  * connection may answer 400, or 200 with an error in the body. Neither is its SQL: a cache hit or a
  * "sold out" needs none. So it is compared with the earlier requests of its kind.
+ *
+ * A cached response or a lasting "sold out" therefore counts as working. Only the user's `check`
+ * can tell whether background work has recovered.
  */
 import type { Op } from '../../../../checker/history.ts';
 import { failureOf } from '../../sql/failures.ts';

@@ -2,6 +2,8 @@
  * Measures a server's wall clock from outside. The `Date` header has only whole seconds, but each
  * response bounds the offset on both sides. One request is timed just before the expected change
  * of the second, and one just after.
+ *
+ * This method cannot confirm an offset below about 10 ms, or that TiKV is more than 30 s behind.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { httpRequest } from '../../connect/http-request.ts';

@@ -2,6 +2,9 @@
  * An *aimed read* reads the rows that a fault is affecting, and reads them again at the same
  * timestamp afterwards. `situations.ts` finds those rows, and this file runs the reads on servers
  * that Wavetank has started.
+ *
+ * TiDB does not report which replica has answered, so a read that is aimed at a lagging replica may
+ * have missed it.
  */
 import { hasFeature } from '../../../../base/releases.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
