@@ -1,11 +1,24 @@
 import { expect, test } from 'vitest';
-import { formatCommand, formatFlags } from './format-command.ts';
+import { formatCommand, formatFlags, quoted, SHELL_WORD, unquoted } from './format-command.ts';
 
 test('a command has its arguments, then its flags in order, each quoted for a shell', () => {
   const flags = { plan: "Ann's plan.yaml", seed: 7, quiet: false, 'no-config': true };
   expect(formatCommand('run', ['my case.ts'], flags)).toBe(
-    "npx wavetank run 'my case.ts' '--plan=Ann'\\''s plan.yaml' --seed=7 --no-config",
+    `npx wavetank run "my case.ts" "--plan=Ann's plan.yaml" --seed=7 --no-config`,
   );
+});
+
+test.each([
+  ['store\\bank\\1', '"store\\bank\\1"'],
+  ['C:\\R&D (old)\\runs\\', '"C:\\R&D (old)\\runs\\\\"'],
+  ['--out=\\\\server\\runs', '"--out=\\\\server\\runs"'],
+  ["$HOME's", "'$HOME'\\''s'"],
+  ['a "b"', `'a "b"'`],
+  ['`date`!', "'`date`!'"],
+  ['a\\\\b', "'a\\\\b'"],
+])('%s is quoted as %s, and read back', (word, expected) => {
+  expect(quoted(word)).toBe(expected);
+  expect(`run ${expected} 1`.match(SHELL_WORD)?.map(unquoted)).toEqual(['run', word, '1']);
 });
 
 test('sizes and durations are not rounded', () => {

@@ -1,9 +1,9 @@
 /**
  * Builds the commands and flags that Wavetank prints. The compiler accepts only a flag that the
  * command has, with the kind of value that it takes. Sizes and durations are written exactly, and
- * each word is quoted for a shell.
+ * each word is quoted so that a POSIX shell, cmd.exe and PowerShell read it alike.
  *
- *     formatCommand('replay', [folder])                     npx wavetank replay 'my runs/1'
+ *     formatCommand('replay', [folder])                     npx wavetank replay "my runs/1"
  *     formatCommand('soak', [], { for: { us: 60e6 } })      npx wavetank soak --for=1m
  *     formatFlags({ 'up-to': { bytes: 2 ** 23 } })          --up-to=8MB
  */
@@ -37,6 +37,12 @@ export type Flags<Name extends CommandName = CommandName> = {
 /** How the manual and saved files start the program. `pasteable` adapts it to the user's shell. */
 export const PROGRAM_NAME = 'npx wavetank';
 
+/** A word of a command, as `quoted` writes it. */
+export const SHELL_WORD = /(?:'[^']*'|"[^"]*"|\\'|[^\s'"])+/g;
+
+/** Two backslashes at the start of a value are exempt, since they begin a Windows network path. */
+const CHANGED_IN_DOUBLE_QUOTES = /["$`!\n]|(?<!^|^--[\w-]+=)\\\\/;
+
 /** The folder in these flags is a word of its own, which is replaced when the result has moved. */
 const NAMING_A_RESULT = ['at', 'resume'];
 
@@ -55,9 +61,20 @@ export function formatFlags(flags: Flags): string {
   return wordsOf(flags).join(' ');
 }
 
-/** Quotes a word for a shell if it needs it. */
+/**
+ * Quotes a word if it needs it. Double quotes are the only ones that cmd.exe knows, so single quotes
+ * are left for a word that another shell would change between double quotes.
+ */
 export function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (CHANGED_IN_DOUBLE_QUOTES.test(word)) return `'${word.replaceAll("'", "'\\''")}'`;
+  // A backslash at the end would escape the closing quote, also on Windows.
+  return `"${word.replace(/\\$/, '\\\\')}"`;
+}
+
+/** The word that `quoted` was given. */
+export function unquoted(word: string): string {
+  return word.replace(/\\\\"$/, '\\"').replace(/'([^']*)'|"([^"]*)"|\\(')/g, '$1$2$3');
 }
 
 function wordsOf(flags: object): string[] {

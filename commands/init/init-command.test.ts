@@ -125,7 +125,7 @@ describe('wavetank init', () => {
   });
 
   test('overwrites nothing, and does not write through a broken link', async () => {
-    symlinkSync(at('elsewhere'), at('harness.config.yaml'));
+    symlinkSync(at('elsewhere'), at('harness.config.yaml'), 'junction');
     await wavetankIn(project, 'init');
     writeFileSync(at(WORKFLOW), 'mine');
     const { exitCode, stdout } = await wavetankIn(project, 'init');

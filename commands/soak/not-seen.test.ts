@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { inFolder } from '../../runner/soak/summary/soak-report.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
@@ -60,6 +61,6 @@ test('a soak of another case, without a result, or weeks later says nothing of a
 test('a night that was downloaded is resumed in its present folder', () => {
   const report = sampleSoakReport(GREEN, { ending: 'time', maxUnknown: 1 });
   expect(inFolder(report, '/a copy').resume).toBe(
-    "npx wavetank soak --resume '/a copy' --max-unknown=1%",
+    `npx wavetank soak --resume "${resolve('/a copy')}" --max-unknown=1%`,
   );
 });

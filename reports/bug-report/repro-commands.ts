@@ -1,5 +1,5 @@
 /** The commands that repeat a finding, with and without Wavetank. */
-import { formatCommand } from '../../base/format-command.ts';
+import { formatCommand, unquoted } from '../../base/format-command.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
@@ -19,6 +19,6 @@ export function clientCommand(finding: ContractFinding): string {
 /** Repeats the finding of a real server. */
 export function repeatCommand(finding: ContractFinding, origin: FindingOrigin): string {
   return isRepeatable(finding)
-    ? formatCommand('replay', [{ placeholder: `${origin.quotedFolder}/findings/${finding.name}` }])
+    ? formatCommand('replay', [`${unquoted(origin.quotedFolder)}/findings/${finding.name}`])
     : origin.command;
 }

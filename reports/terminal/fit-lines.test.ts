@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { fitLines } from './fit-lines.ts';
 import { framed } from './framed.ts';
+import { wrapCommand } from './wrap.ts';
 
-const linesOf = (text: string): string[] => fitLines(text, { columns: 30 }).split('\n');
+const linesOf = (text: string, platform: NodeJS.Platform = 'linux'): string[] =>
+  fitLines(text, { columns: 30 }, platform).split('\n');
 
 test('a file or a pipe gets its lines unchanged', () => {
   const line = 'word '.repeat(50);
@@ -32,6 +34,12 @@ test('a command gets its own lines, which a shell joins again', () => {
     "    '--out=a b c d e f' \\",
     '    --no-config',
   ]);
+});
+
+test('on Windows, a command is never continued on another line', () => {
+  const command = 'npx wavetank run --nemesis=loss,delay,random_kill "--out=a b" --no-config';
+  for (const text of [command, wrapCommand(command, 28)])
+    expect(linesOf(text, 'win32').map((line) => line.trim())).toEqual([command]);
 });
 
 test('an entry for the configuration stays one line', () => {

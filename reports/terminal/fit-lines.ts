@@ -3,19 +3,28 @@
 import { fill, withoutEscapes } from './wrap.ts';
 
 /** The start of a command that a user may paste, or of a line that continues one. */
-const COMMAND = /\b(?:npx \S|npm (?:run|start)\b|node \S*[/-]|mysql -)|^ +'?--.* \\$/;
+const COMMAND = /\b(?:npx \S|npm (?:run|start)\b|node \S*[/-]|mysql -)|^ +['"]?--.* \\$/;
 /** An entry for the configuration must be pasted as it is, and a table has been fitted. */
 const VERBATIM = /^\s*(?:- "|[┌│├└])/;
 /** A word of a shell command, with its quoted parts. */
 const SHELL_WORD = /(?:'[^']*'|"[^"]*"|\S)+\s*/g;
 const CONTINUATION = ' \\';
+/** A backslash that continues a command between two words, or inside a list. */
+const CONTINUED = /(?<=[ ,])\\\n */g;
 
 /** A word that is longer than the terminal, such as a path, stays whole. */
-export function fitLines(text: string, { columns }: { readonly columns?: number }): string {
-  if (!columns) return text;
+export function fitLines(
+  text: string,
+  { columns }: { readonly columns?: number },
+  platform = process.platform,
+): string {
   const fit = (line: string): string =>
-    withoutEscapes(line).length <= columns || VERBATIM.test(line) ? line : fitLine(line, columns);
-  return text.split('\n').map(fit).join('\n');
+    !columns || withoutEscapes(line).length <= columns || VERBATIM.test(line)
+      ? line
+      : fitLine(line, columns);
+  const fitted = text.split('\n').map(fit).join('\n');
+  // cmd.exe and PowerShell continue a line with different characters, so a command stays whole.
+  return platform === 'win32' ? fitted.replace(CONTINUED, '') : fitted;
 }
 
 function fitLine(line: string, columns: number): string {

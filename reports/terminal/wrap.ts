@@ -29,11 +29,11 @@ export function wrap(text: string, width = TERMINAL_COLUMNS): string {
  * no flag, because the name of the program may still be replaced by a path.
  */
 export function wrapCommand(command: string, width = TERMINAL_COLUMNS): string {
-  const [program = '', ...flags] = command.split(/ (?='?--)/);
+  const [program = '', ...flags] = command.split(/ (?=['"]?--)/);
   const room = width - '   \\'.length;
   const lines = fill(flags, room, '').map((line) => {
     // Without spaces around it, a backslash at the end of a line joins the word again.
-    const parts = line.includes("'") ? [line] : fill(line.split(/(?<=,)/), room, '', '');
+    const parts = /['"]/.test(line) ? [line] : fill(line.split(/(?<=,)/), room, '', '');
     return `  ${parts.join('\\\n')}`;
   });
   return [program, ...lines].join(' \\\n');

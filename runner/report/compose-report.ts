@@ -54,8 +54,9 @@ import { sampleLogs } from './sample-logs.ts';
 
 /** Where a command works, by the paths in it. */
 function scopeOf(command: string): string {
-  if (/[ =,]'?\.\.?\/|--plan=[^/]/.test(command)) return 'in this project';
-  return /(?:[ =,]|processes:)'?\//.test(command) ? 'in any folder' : 'on any machine';
+  if (/[ =,]['"]?\.\.?\/|--plan=(?!\/|[A-Za-z]:\\)/.test(command)) return 'in this project';
+  const hasAbsolutePath = /(?:[ =,]|processes:)['"]?(?:\/|[A-Za-z]:\\)/.test(command);
+  return hasAbsolutePath ? 'in any folder' : 'on any machine';
 }
 
 /** @param replay command that repeats the run from its options, without its folder */

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { quoted } from '../../base/format-command.ts';
+import { quoted, SHELL_WORD, unquoted } from '../../base/format-command.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import { replayCommand } from '../settings/replay-command.ts';
@@ -44,10 +44,10 @@ function commandsIn(folder: string, saved: RunReport): NextCommand[] {
   const { runDir } = saved.summary;
   return saved.commands.map(({ purpose, command }) => {
     if (command === saved.replayCommand) return { purpose, command: fromHere(folder, command) };
-    const suffix = ['@failure', ''].find((end) => command.endsWith(` ${quoted(runDir + end)}`));
+    const last = command.match(SHELL_WORD)?.at(-1) ?? '';
+    const suffix = ['@failure', ''].find((end) => unquoted(last) === runDir + end);
     if (suffix === undefined) return { purpose, command };
-    const start = command.slice(0, -quoted(runDir + suffix).length);
-    return { purpose, command: start + quoted(folder + suffix) };
+    return { purpose, command: command.slice(0, -last.length) + quoted(folder + suffix) };
   });
 }
 

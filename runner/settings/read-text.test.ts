@@ -11,7 +11,7 @@ let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'wavetank-text-'));
   mkdirSync(join(folder, 'folder'));
-  symlinkSync(join(folder, 'nowhere'), join(folder, 'link'));
+  symlinkSync(join(folder, 'nowhere'), join(folder, 'link'), 'junction');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -11,7 +11,7 @@ export interface ChildOutput {
 }
 
 /** The bundle, an installed copy, or a command line of a shell that starts either. */
-const STARTS_PROGRAM = /(?:^|[\s/\\])(?:cli\.js|wavetank)(?:['\s]|$)/;
+const STARTS_PROGRAM = /(?:^|[\s/\\])(?:cli\.js|wavetank)(?:['"\s]|$)/;
 
 const started: ChildOutput[] = [];
 

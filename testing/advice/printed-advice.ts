@@ -1,6 +1,7 @@
 /** Finds the commands and the flags with a value in what Wavetank has printed. */
 
 import { stripVTControlCharacters } from 'node:util';
+import { unquoted } from '../../base/format-command.ts';
 
 /** A command after the name of the program, or a flag on its own. */
 export interface PrintedAdvice {
@@ -10,10 +11,10 @@ export interface PrintedAdvice {
 }
 
 /** A placeholder, a quoted part, or a character that is special neither in a shell nor in prose. */
-const WORD = String.raw`(?:<[^<>\n]+>|'[^'\n]*'|\\'|[^\s'"\`()[\]<>|&;#│\\])+`;
+const WORD = String.raw`(?:<[^<>\n]+>|'[^'\n]*'|(?<= )"[^"\n]*"|\\'|[^\s'"\`()[\]<>|&;#│\\])+`;
 /** Without `npx`, the name is also a word of prose, and the prefix of every error. */
-const PROGRAM = String.raw`npx wavetank|[/\\]cli\.[jt]s'?|(?<=(?<!^Usage): |\`)wavetank(?= [a-z])`;
-const FLAG = String.raw`(?<=^|[\s(\`])(?='?--[a-z][a-z-]*=)`;
+const PROGRAM = String.raw`npx wavetank|[/\\]cli\.[jt]s['"]?|(?<=(?<!^Usage): |\`)wavetank(?= [a-z])`;
+const FLAG = String.raw`(?<=^|[\s(\`])(?=['"]?--[a-z][a-z-]*=)`;
 const ADVICE = new RegExp(`(?:${PROGRAM})((?: ${WORD})+)|${FLAG}(${WORD})`, 'gm');
 /** Punctuation that ends a clause, and not a path such as `..`. */
 const END_OF_CLAUSE = /(?<=[^.=/])[.,:?]$/;
@@ -45,5 +46,5 @@ function wordsOf(line: string): string[] {
   const last = words.findIndex((word) => END_OF_CLAUSE.test(word));
   return words
     .slice(0, last < 0 ? undefined : last + 1)
-    .map((word) => word.replace(END_OF_CLAUSE, '').replace(/'([^']*)'|\\(')/g, '$1$2'));
+    .map((word) => unquoted(word.replace(END_OF_CLAUSE, '')));
 }

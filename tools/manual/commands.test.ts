@@ -68,6 +68,8 @@ describe('commands in the manual', () => {
     else expect(parseSettings(settings)).toBeDefined();
     // Files of these names are written by the reader.
     if (text.includes('./my-')) return;
+    // Wavetank starts no servers on Windows.
+    if (process.platform === 'win32' && text.includes('--target local')) return;
     if (command === 'run')
       expect((await resolve(String(subject), settings)).options.seed).not.toBe('');
   });

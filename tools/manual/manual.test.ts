@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../package-root.ts';
 import { repositoryFiles, repositoryText } from '../../testing/conventions/repository.ts';
@@ -34,7 +34,9 @@ describe('the manual', () => {
   test('the package has every file that the manual links to', () => {
     const { files } = JSON.parse(repositoryText('package.json')) as { files: string[] };
     const linked = ALL.flatMap(({ name, text }) =>
-      linksOf(text).flatMap((link) => (link.startsWith('#') ? [] : join(dirname(name), link))),
+      linksOf(text).flatMap((link) =>
+        link.startsWith('#') ? [] : posix.join(dirname(name), link),
+      ),
     );
     const roots = new Set(linked.map((path) => path.replace(/[/#].*/, '')));
     // npm always adds the README.

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { packageRoot } from '../../package-root.ts';
 
 export interface Page {
@@ -28,5 +28,6 @@ export function readPage(name: string): Page {
 function markdownIn(folder: string, recursive: boolean): string[] {
   return readdirSync(join(packageRoot(), folder), { recursive, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
+    .map((name) => name.replaceAll(sep, '/'))
     .sort();
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { PROGRAM_NAME, quoted } from '../../../base/format-command.ts';
+import { PROGRAM_NAME, quoted, SHELL_WORD, unquoted } from '../../../base/format-command.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../../reports/html/template.ts';
 import { isForeign, replaceFile } from '../../store/claim/own-files.ts';
@@ -15,8 +15,6 @@ export type Renames = ReadonlyMap<string, string>;
 /** The compressed data of an HTML report, and the text shown without JavaScript. */
 const PAGE_DATA = /(?<=<script type="text\/plain" id="data">)[^<]*/;
 const PAGE_TEXT = /<noscript>.*?<\/noscript>/s;
-/** A shell word as `quoted` writes it. */
-const SHELL_WORD = /(?:'[^']*'|\\'|[^\s'])+/g;
 
 /**
  * Rewrites the paths in a run that was copied from a shard or a queue worker, so that the commands
@@ -66,7 +64,7 @@ export function renamePaths<T>(value: T, renames: Renames): T {
     if (!item.startsWith(`${PROGRAM_NAME} `)) return replacePaths(item, renames);
     // The new path may need quotes that the old one did not.
     return item.replace(SHELL_WORD, (word) => {
-      const bare = word.replace(/'([^']*)'|\\(')/g, '$1$2');
+      const bare = unquoted(word);
       const renamed = replacePaths(bare, renames);
       return renamed === bare ? word : quoted(renamed);
     });

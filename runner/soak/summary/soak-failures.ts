@@ -203,7 +203,7 @@ export function movedTo(folder: string, group: FailureGroup): FailureGroup {
 /** A merge or a queue has moved the run, and its plan with it. */
 function withPlanIn(runDir: string, command: string): string {
   const flag = quoted(`--plan=${portablePath(join(runDir, FILES.plan))}`);
-  return command.replace(/ '?--plan=.*(?= --no-config$)/, () => ` ${flag}`);
+  return command.replace(/ ['"]?--plan=.*(?= --no-config$)/, () => ` ${flag}`);
 }
 
 function whyNotShrunk({ run, violations: [own] }: FailedSeed, runDir: string): string {
