@@ -1,13 +1,14 @@
 /** Every figure about memory agrees with a recount from the run's history and TiDB's logs. */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { RowCounters } from '../checker/figures/row-counters.ts';
 import type { ResultComparison } from '../reports/model/comparison.ts';
-import { countersOf, type RowCounters } from '../reports/model/result-counters.ts';
+import { countersOf } from '../reports/model/result-counters.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
-import { memoryCountersOf } from '../reports/wording/panics.ts';
 import { wavetankIn } from '../testing/commands/command-line.ts';
 import { PROGRAM } from '../testing/commands/program.ts';
 import { temporaryFolder } from '../testing/commands/temporary-folder.ts';
@@ -78,7 +79,7 @@ function expectTotals(
   const { total } = breachesOf(all);
   expect(counters?.breaches).toMatchObject(breachesOf(all));
   expect(counters?.verification).toMatchObject(breachesOf(own));
-  expect(text).toContain(`${total === 0 ? 'no' : total} quota breach`);
+  expect(text).toContain(`${total === 0 ? 'no' : total} statement`);
   const { spilled = 0, cancelled = 0, panicked = 0, killed = 0 } = size?.endings ?? {};
   expect({ spilled, cancelled: cancelled + killed, panicked }).toEqual({
     spilled: times(own, 'spilled'),
@@ -91,7 +92,7 @@ function expectTotals(
 }
 
 function expectFirstEvents(report: RunReport, own: readonly RecountedStatement[]): void {
-  const { first = {} } = memoryCountersOf(report.summary) ?? {};
+  const { first = {} } = countersOf(report.summary).memory ?? {};
   const breach = own.find(({ breachUs }) => breachUs !== undefined);
   const spill = own.find(({ ending }) => ending === 'spilled');
   const failure = own.find(({ ending }) => ending === 'cancelled' || ending === 'panicked');
@@ -187,14 +188,9 @@ test('a soak adds up its seeds, and a comparison of two has the same figures', a
   const folders = nights.map(({ soak }) => soak);
   const { stdout } = await wavetankIn(home, 'report', ...folders, '--json', '--no-open');
   const { figures } = JSON.parse(stdout) as ResultComparison;
-  const shares = {
-    spilled: nights.map(({ spilled, total }) => spilled / total),
-    panicked: nights.map(({ panicked, total }) => panicked / total),
-    'were cancelled or panicked': nights.map((one) => (one.cancelled + one.panicked) / one.total),
-  };
-  expect(shares.panicked.map(Math.sign)).toEqual([0, 1]);
-  for (const [words, recounted] of Object.entries(shares)) {
-    const { a, b } = figures.find(({ name }) => name === `quota breaches that ${words}`) ?? {};
-    expect([a, b], words).toEqual(recounted.map((share) => expect.closeTo(share)));
-  }
+  expect(nights.map(({ panicked }) => Math.sign(panicked))).toEqual([0, 1]);
+  const { a, b } = figures.find(({ unit }) => unit === 'share') ?? {};
+  expect([a, b]).toEqual(
+    nights.map((one) => expect.closeTo((one.cancelled + one.panicked) / one.total)),
+  );
 });

@@ -11,6 +11,7 @@ import { renderText } from '../reports/text/text.ts';
 import { targetName } from '../reports/wording/target-name.ts';
 import { SoakSummary } from '../runner/soak/summary/soak-summary.ts';
 import { summaryToFormat2 } from '../runner/store/upgrade/summary.ts';
+import { readFigures } from '../testing/laws/read-figures.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { sampleResult, sampleSoakReport } from '../testing/samples/sample-soak.ts';
 import { githubNoteOfSoak } from './soak/soak-github.ts';
@@ -86,11 +87,8 @@ function expectReadable(text: string, others: string[], names: string[]): void {
     for (const name of names) expect(output).toContain(name);
 }
 
-/** The row of memory states the number of breaches, and its details their outcomes. */
 function expectSum(verbose: string, total: number): void {
-  const row = /^memory .*?([\d,]+) quota breach\w*(?:; .*? (?:allowed|expected))? (.*) 0 of the/m;
-  const [, stated, parts] = row.exec(verbose.replace(/\n +/g, ' ')) ?? [];
-  expect([...numbersIn(stated), sum(numbersIn(parts))]).toEqual([total, total]);
+  expect(readFigures(verbose).breaches ?? 0).toBe(total);
 }
 
 test('a run names its target, adds up and fits 80 columns', () => {
@@ -130,7 +128,7 @@ test('a soak names its target, adds up and fits 80 columns', () => {
     ];
     expectReadable(text, others, isSeeded ? [name, DEFECT] : [name]);
     expectSum(renderSoakText(report, VERBOSE), total);
-    expect(sum(numbersIn(/^[\d,]+ valid, .*/m.exec(text)?.[0]))).toBe(results.length);
+    expect(sum(numbersIn(/(?<=^seeds: )[\d,]+ valid, .*/m.exec(text)?.[0]))).toBe(results.length);
     // Without the empty line, whatever a job appends would be part of the HTML block.
     expect(summary).toMatch(/<\/details>\n\n$/);
   });

@@ -21,5 +21,7 @@ test('only the line of a check has the details, the invariant and the number of 
   const evidence = { kind: 'cause', expected: '', observed: '' } as const;
   const violation = violationOf('txn.lock.exclusive', 5, { message, evidence });
   expect(render(message)).toBe('tikv-0 failed');
-  expect(renderCause(violation, 3)).toBe('txn.lock: tikv-0 failed: SELECT 1 (and 2 more)');
+  expect(renderCause(violation, 3)).toBe(
+    'txn.lock: tikv-0 failed: SELECT 1 (and 2 more violations)',
+  );
 });

@@ -24,7 +24,7 @@ export function renderCause(
   violations = 1,
 ): string {
   const invariant = isInvariant(rule) ? `${mainRuleOf(rule)}: ` : '';
-  const more = violations > 1 ? ` (and ${violations - 1} more)` : '';
+  const more = violations > 1 ? ` (and ${counted(violations - 1, 'more violation')})` : '';
   return invariant + inFull(message, evidence) + more;
 }
 

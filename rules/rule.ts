@@ -13,7 +13,7 @@ export type RowName = 'money' | 'memory' | 'recovery';
 
 /** A rule of the catalogue. An id with three parts is a sub-rule of its first two. */
 export interface RuleDeclaration {
-  /** The rule in one line. */
+  /** The rule in one line, with "must", because a page shows it beside its violation. */
   readonly text: string;
   /** Singular noun for one case, which counts as examined only if it could have failed. */
   readonly unit: string;
@@ -21,6 +21,10 @@ export interface RuleDeclaration {
   readonly subject?: SituationName;
   /** What its violation means for users. A violation can state another, if it knows more. */
   readonly harm: Harm;
+  /** Names that harm more exactly, as in `leaked goroutines`. */
+  readonly harmName?: string;
+  /** The sites whose harm has another name. */
+  readonly harmNameOfSite?: Readonly<Record<string, string>>;
   /** The variants that do another harm. */
   readonly harmOfVariant?: Readonly<Record<string, Harm>>;
   /** The condition under which a case is skipped. Only a rule that states one can skip any. */

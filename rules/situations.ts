@@ -1,6 +1,6 @@
 /**
  * A *situation* must arise before a run can say anything about it, such as a spill or a leader
- * transfer. The row *not checked* names those that did not arise, and `require` makes a result
+ * transfer. The page of a result lists those that did not arise, and `require` makes a result
  * *unknown* without them, as a "sometimes" assertion of Antithesis does.
  *
  * A row of the result counts its situations (`checker/rows/run-check.ts`). Any other arises when the
@@ -33,9 +33,12 @@ const REGIONS = { nemesis: 'region-shuffle' } as const;
 export const SITUATIONS = {
   // Memory control.
   'quota-breach': { text: 'a statement that exceeds its memory quota', provoke: PROBE },
-  spill: { text: 'a spill to disk', provoke: { ...PROBE, 'tmp-storage': 'on' } },
+  spill: {
+    text: 'a statement that writes to disk, however it ends',
+    provoke: { ...PROBE, 'tmp-storage': 'on' },
+  },
   cancel: {
-    text: 'a statement that is cancelled for its quota',
+    text: 'a cancellation at the memory quota',
     provoke: { ...PROBE, 'oom-action': 'cancel' },
   },
   panic: {
@@ -43,11 +46,11 @@ export const SITUATIONS = {
     provoke: { ...PROBE, 'tidb-version': 'v5.5.0-nightly', 'known-panic': 'expect' },
   },
   'verification-breach': {
-    text: 'a verification that outgrows its quota',
+    text: 'a sum of all balances that exceeds its quota',
     provoke: { 'ledger-age': '5h' },
   },
   log: {
-    text: 'a statement that is only logged for its quota',
+    text: 'a warning in the log instead of a cancellation',
     provoke: { ...PROBE, 'oom-action': 'log' },
   },
   'rate-limit': {
@@ -62,7 +65,7 @@ export const SITUATIONS = {
   'hash-join-spill': { text: 'the spill of a HashJoin', provoke: { 'memory-mix': 'join=1' } },
   'hash-agg-spill': { text: 'the spill of a HashAgg', provoke: { 'memory-mix': 'aggregate=1' } },
   'tmp-storage-limit': {
-    text: 'the limit on temporary files',
+    text: 'a cancellation at the limit on temporary files',
     provoke: { 'tmp-storage-quota': '64KB', ...PROBE },
   },
   'server-limit': { text: "a kill by the server's memory limit", provoke: FULL_SERVER },

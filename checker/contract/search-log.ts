@@ -65,7 +65,7 @@ export class SearchLog {
     collector.skipped['memory.searched'] += this.skipped;
     const executions = counted(this.underPressure, 'execution');
     const undecided = `${this.partlyDecided} of ${executions}`;
-    collector.note = `${undecided} under pressure left a clause undecided`;
+    collector.note = `${undecided} under pressure could not be checked against every rule`;
     const untested = this.whyScriptsUntested();
     if (this.exhaustion !== undefined) {
       collector.inconclusive(`the search ended early, because ${this.exhaustion}: restart it`);

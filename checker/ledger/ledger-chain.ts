@@ -154,7 +154,7 @@ function describeBalance(
   const message = [
     ...say`${ledger.authorOf(row)} added ${shown(amount)} to account ${{ key: accountOf(ledger, row) }}, `,
     ...say`but its balance went from ${shown(previous)} to ${shown(balance)} `,
-    ...say`(entry ${shown(table.cid.at(row))})`,
+    ...say`(causality_id ${shown(table.cid.at(row))})`,
   ];
   const evidence = entryEvidence(ledger, {
     expected: `balance ${shown(previous + amount)}`,

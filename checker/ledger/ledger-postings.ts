@@ -64,8 +64,10 @@ function describeAcked(ledger: JoinedLedger, posting: number, group: number): St
     const message = say`${transfer} is in the table as ${foundText(ledger, group)}, not as ${requested}`;
     return { message, ...aboutGroup(ledger, group, requested) };
   }
+  const { a, b, amount } = ledger.postings;
+  const moved = `${amount.at(posting)} from acc${b.at(posting)} to acc${a.at(posting)}`;
   return {
-    message: say`${transfer} is not in the table: ${requested}`,
+    message: say`${transfer} is not in the table: it moved ${moved}`,
     evidence: entryEvidence(ledger, {
       expected: requested,
       observed: 'neither entry',
@@ -184,5 +186,5 @@ function rowTexts(ledger: JoinedLedger, first: number, second: number): string {
 }
 
 function entryText(amount: number, account: string, entry: number): string {
-  return `${amount < 0 ? '' : '+'}${amount} on ${account} (entry ${entry})`;
+  return `${amount < 0 ? '' : '+'}${amount} on ${account} (causality_id ${entry})`;
 }

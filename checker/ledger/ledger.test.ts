@@ -66,7 +66,12 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
     'drop 1 g3',
     /^only one of the two entries of transfer #3 is/,
   ],
-  ['ledger.posting-pairs', '', 'set 1 g3 amount 4', /\+4 on acc1 \(entry 3\) and \+0 on acc2/],
+  [
+    'ledger.posting-pairs',
+    '',
+    'set 1 g3 amount 4',
+    /\+4 on acc1 \(causality_id 3\) and \+0 on acc2/,
+  ],
   ['ledger.posting-pairs', '', 'row 1#4 g3 +5 =3\nrow 2#4 g3 -5 =-3', /#3 wrote 4 entries/],
   [
     'ledger.acked-present',
@@ -190,7 +195,7 @@ describe('the ledger contract', () => {
 
   it('reports the earliest violation and counts the others', () => {
     const result = amended('ledger.acked-present', 'g4 ok 1+1 2-1 lost\ng5 ok 1+2 2-2 lost');
-    expect(result.cause).toMatch(/transfer #8 .*\(and 1 more\)$/);
+    expect(result.cause).toMatch(/transfer #8 .*\(and 1 more violation\)$/);
   });
 
   it('detects a lost update on an empty account, which the sum misses', () => {

@@ -1,9 +1,8 @@
-/** The quota breaches of a run as counters, and their outcomes in words. */
-import { count } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
 import {
   endingOfRecord,
+  firstAction,
   isBreach,
   type PressureRecord,
   type RecordOutcome,
@@ -26,6 +25,8 @@ export type BreachCounts = {
   readonly cancelledAfterSpill?: number;
   /** Only throttled, and succeeded; absent if there were none. */
   readonly throttled?: number;
+  /** Only logged, as with the OOM action LOG, and succeeded; absent if there were none. */
+  readonly logged?: number;
   /** Ended by a fault, a KILL or another error. */
   readonly interrupted?: number;
   /** Ended in a session panic. */
@@ -43,12 +44,16 @@ export function countBreaches(
   const { spilled = 0, cancelled = 0, interrupted = 0, panicked = 0 } = outcomes;
   const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
   const throttled = breaches.filter((one) => endingOfRecord(one) === 'throttled');
+  const logged = breaches.filter(
+    (one) => endingOfRecord(one) === 'completed' && firstAction(one, 'log'),
+  );
   return {
     total: breaches.length,
     spilled,
     cancelled,
     ...(late.length > 0 && { cancelledAfterSpill: late.length }),
     ...(throttled.length > 0 && { throttled: throttled.length }),
+    ...(logged.length > 0 && { logged: logged.length }),
     interrupted,
     panicked,
     duringFaults: countDuringFaults(breaches, faults),
@@ -71,50 +76,6 @@ export function countByOutcome(
   const counts = { ...earlier };
   for (const { outcome } of records.filter(isBreach)) counts[outcome]++;
   return counts;
-}
-
-/** The breaches that are not those of the verification. */
-export function otherBreaches(all: BreachCounts, own: BreachCounts): BreachCounts {
-  const names = Object.keys(all) as (keyof BreachCounts)[];
-  const rest = names.map((name) => [name, (all[name] ?? 0) - (own[name] ?? 0)]);
-  return { ...all, ...Object.fromEntries(rest) };
-}
-
-/** `28 spilled, 13 cancelled, 1 panicked`: the parts add up to the total. */
-export function describeOutcomes(breaches: BreachCounts, panicked = 'panicked'): string {
-  return [...outcomesWithoutPanic(breaches), ...some(breaches.panicked, panicked)].join(', ');
-}
-
-export function outcomesWithoutPanic(breaches: BreachCounts): string[] {
-  const { total, spilled, cancelled, panicked, interrupted, throttled = 0 } = breaches;
-  const rest = total - spilled - cancelled - panicked;
-  const others =
-    interrupted === undefined
-      ? some(rest, 'throttled, logged or ended by a fault')
-      : [
-          ...some(throttled, 'throttled'),
-          ...some(rest - interrupted - throttled, 'completed in memory'),
-          ...some(interrupted, 'ended by a fault or KILL'),
-        ];
-  return [...degradations(breaches), ...others];
-}
-
-/** If statements spilled only before their cancellation, that must not read like no spill. */
-function degradations({
-  spilled,
-  cancelled,
-  cancelledAfterSpill: both = 0,
-}: BreachCounts): string[] {
-  if (spilled > 0 || both === 0)
-    return [...some(spilled, 'spilled'), ...some(cancelled, 'cancelled')];
-  return [
-    `${count(both)} spilled and ${both === 1 ? 'was' : 'were'} then cancelled`,
-    ...some(cancelled - both, 'cancelled without a spill'),
-  ];
-}
-
-function some(n: number, outcome: string): string[] {
-  return n > 0 ? [`${count(n)} ${outcome}`] : [];
 }
 
 /** The periods during which a fault was active. One pass over both, since a long run has many. */

@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { RULES, type RuleId } from '../../rules/catalogue/index.ts';
+import type { VerdictKind } from '../../rules/verdict.ts';
+import { checksOf } from '../../testing/laws/generated-nights.ts';
 import { CLOSED_BY_KILL } from '../contract/signature.ts';
 import {
   countMechanisms,
   type JudgedFinding,
   type JudgedRun,
   mechanismsIn,
-  summarizeMechanisms,
   verdictOfMechanism,
 } from './mechanism-counts.ts';
 import type { PressureAction, PressureRecord, RecordOutcome } from './pressure-record.ts';
@@ -33,6 +35,8 @@ function panics(count: number): JudgedFinding {
   return { signature: 'panic', rule: 'quota.no-panic', parts, count };
 }
 
+const WORDS = { valid: 'held', invalid: 'violated', unknown: 'not decided' };
+
 /** Of the mechanisms that have acted. */
 function verdicts(run: Partial<JudgedRun>): Record<string, string> {
   const table = countMechanisms(EVIDENCE, {
@@ -42,7 +46,9 @@ function verdicts(run: Partial<JudgedRun>): Record<string, string> {
     ...run,
   });
   const acted = mechanismsIn(table).filter(([, counts]) => counts.acted > 0);
-  return Object.fromEntries(acted.map(([name, counts]) => [name, verdictOfMechanism(counts)]));
+  return Object.fromEntries(
+    acted.map(([name, counts]) => [name, WORDS[verdictOfMechanism(counts) as VerdictKind]]),
+  );
 }
 
 describe('the verdict of a mechanism', () => {
@@ -83,16 +89,17 @@ describe('the verdict of a mechanism', () => {
     });
   });
 
-  it('is named if it is the only one', () => {
-    expect(summarizeMechanisms({ cancel: { acted: 3, duringFaults: 0 } })).toBe(
-      'the mechanism cancel held',
-    );
+  it('leaves out the mechanisms that a version lacks', () => {
+    const run = { pressure: [SORT, PANIC], effectiveFaults: [], checks: [] };
+    expect(mechanismsIn(countMechanisms({ ...EVIDENCE, version: 'v5.4.0' }, run))).toHaveLength(9);
   });
 
-  it('is summed up without the mechanisms that a version lacks', () => {
-    const run = { pressure: [SORT, PANIC], effectiveFaults: [], checks: [] };
-    expect(summarizeMechanisms(countMechanisms({ ...EVIDENCE, version: 'v5.4.0' }, run))).toBe(
-      '1 of 9 mechanisms held, cancel did not, 7 did not arise',
-    );
-  });
+  it.each(Object.entries(RULES).filter(([, { component }]) => component === 'memory'))(
+    'is not "held" in a run that has violated %s',
+    (rule) => {
+      const checks = checksOf([rule as RuleId]);
+      const all = verdicts({ pressure: [SORT, AGG, FULL], checks });
+      expect(Object.values(all)).not.toContain('held');
+    },
+  );
 });

@@ -1,7 +1,9 @@
 /** How often each mechanism of memory control has acted, and whether it held. */
-import { count, counted } from '../../base/counted.ts';
+
 import { atLeast } from '../../base/releases.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { isRuleId, RULES } from '../../rules/catalogue/index.ts';
+import type { VerdictKind } from '../../rules/verdict.ts';
 import {
   type CheckResult,
   type ExpectedViolation,
@@ -91,9 +93,12 @@ function verdictsOf({
     const isListed = (one: ExpectedViolation): boolean =>
       findings.some(({ signature }) => signature === one.signature);
     if (check.expected?.every(isListed) === false) blame(guardedBy(check.name));
-    for (const violation of violationsOf(check))
-      if (!findings.some(({ rule }) => rule === violation.rule))
-        blame(guardedBy(violation.rule), recordOf(violation, pressure));
+    for (const violation of violationsOf(check)) {
+      if (findings.some(({ rule }) => rule === violation.rule)) continue;
+      blame(guardedBy(violation.rule), recordOf(violation, pressure));
+      // A defect of one mechanism often breaks the rule of the next, so none is cleared.
+      if (isOfMemory(violation)) for (const name of MECHANISM_NAMES) undecided.add(name);
+    }
   }
   const panicked = pressure.filter(({ outcome }) => outcome === 'panicked');
   for (const finding of withoutRecordedPanics(findings, panicked.length))
@@ -103,6 +108,10 @@ function verdictsOf({
     for (const name of guardedBy('quota.no-panic'))
       if (hasActedOn(name, record)) violated.add(name);
   return { violated, undecided };
+}
+
+function isOfMemory({ rule, evidence }: RenderedViolation): boolean {
+  return evidence?.component === 'memory' || (isRuleId(rule) && RULES[rule].component === 'memory');
 }
 
 /** If each session panic has a record, those say which mechanisms ended in one. */
@@ -154,22 +163,16 @@ function recordOf(
   );
 }
 
-export type MechanismVerdict =
-  | 'held'
-  | 'violated'
-  | 'not decided'
-  | 'did not arise'
-  | 'not visible';
-
+/** Undefined if it has never acted. */
 export function verdictOfMechanism({
   acted,
   violated,
   undecided,
   hidden,
-}: MechanismCounts): MechanismVerdict {
-  if (violated) return 'violated';
-  if (acted === 0) return hidden ? 'not visible' : 'did not arise';
-  return undecided ? 'not decided' : 'held';
+}: MechanismCounts): VerdictKind | 'not visible' | undefined {
+  if (violated) return 'invalid';
+  if (acted === 0) return hidden ? 'not visible' : undefined;
+  return undecided ? 'unknown' : 'valid';
 }
 
 /** The entries of a table, in the order of the mechanisms. */
@@ -177,35 +180,4 @@ export function mechanismsIn(
   table: MechanismTable = {},
 ): (readonly [MechanismName, MechanismCounts])[] {
   return MECHANISM_NAMES.flatMap((name) => (table[name] ? [[name, table[name]] as const] : []));
-}
-
-/** `9 of 14 mechanisms held, 5 did not arise`; undefined if none has acted. */
-export function summarizeMechanisms(table: MechanismTable | undefined): string | undefined {
-  const all = mechanismsIn(table);
-  const namesOf = (verdict: MechanismVerdict): MechanismName[] =>
-    all.filter(([, counts]) => verdictOfMechanism(counts) === verdict).map(([name]) => name);
-  const violated = namesOf('violated');
-  if (violated.length === 0 && all.every(([, { acted }]) => acted === 0)) return undefined;
-  const others = (['not decided', 'not visible', 'did not arise'] as const).flatMap((verdict) => {
-    const { length } = namesOf(verdict);
-    return length === 0 ? [] : `${length} ${verdict}`;
-  });
-  const held = namesOf('held');
-  const [only] = all.length === 1 ? held : [];
-  const subject = only
-    ? `the mechanism ${only}`
-    : `${held.length} of ${counted(all.length, 'mechanism')}`;
-  const broken =
-    violated.length === 0 ? [] : [`${violated.join(', ').replace(/, (?!.*, )/, ' and ')} did not`];
-  return [`${subject} held`, ...broken, ...others].join(', ');
-}
-
-/** One line for each mechanism that has acted: `sort-spill held: 12, 3 during a fault`. */
-export function describeMechanisms(table: MechanismTable | undefined): string[] {
-  return mechanismsIn(table)
-    .filter(([, { acted, violated }]) => acted > 0 || violated)
-    .map(([name, counts]) => {
-      const times = `acted ×${count(counts.acted)}, during a fault ×${count(counts.duringFaults)}`;
-      return `${name}: ${verdictOfMechanism(counts)}; ${times}`;
-    });
 }

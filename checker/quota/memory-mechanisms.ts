@@ -7,7 +7,6 @@ import type { SituationName } from '../../rules/situations.ts';
 import type { PressureAction } from './pressure-record.ts';
 
 export interface MemoryMechanism {
-  readonly title: string;
   /** A rule stands for its sub-rules, too. */
   readonly rules: readonly RuleId[];
   /** Whether an action of a statement is its work. Absent for a mechanism of a whole node. */
@@ -24,7 +23,6 @@ const PANICS: readonly RuleId[] = ['quota.no-panic', 'quota.clean-cancel'];
 
 function spillOf(name: string): MemoryMechanism {
   return {
-    title: `${name} spills`,
     operator: name,
     rules: [
       'quota.same-answer',
@@ -32,6 +30,7 @@ function spillOf(name: string): MemoryMechanism {
       'quota.audit.spill',
       'quota.audit.chain',
       'quota.no-leak',
+      'memory.baseline',
     ],
     matches: ({ operator, reason }) => operator === name && reason !== 'forced',
     unseenOnServers: 'whether a spill came as early as it could',
@@ -40,7 +39,6 @@ function spillOf(name: string): MemoryMechanism {
 
 export const MEMORY_MECHANISMS = {
   cancel: {
-    title: 'quota with CANCEL',
     rules: [
       ...PANICS,
       'quota.no-needless-cancel',
@@ -49,19 +47,18 @@ export const MEMORY_MECHANISMS = {
       'quota.order.cancel-last',
       'quota.overshoot',
       'quota.enforced',
+      'quota.ends',
     ],
     matches: ({ action, reason }) => action === 'cancel' && reason !== 'server limit',
     unseenOnServers: 'whether a spill could have avoided it',
   },
   log: {
-    title: 'quota with LOG',
     rules: ['quota.order.log'],
     matches: ({ action, reason }) => action === 'log' && reason !== 'server limit',
     unseenOnServers: 'a breach that was not logged',
   },
   'rate-limit': {
-    title: 'rate limit',
-    rules: ['quota.order.rate-limit'],
+    rules: ['quota.order.rate-limit', 'quota.order.no-action'],
     matches: ({ action }) => action === 'rate limit',
     unseenOnServers: 'whether the reader slowed down',
   },
@@ -70,41 +67,34 @@ export const MEMORY_MECHANISMS = {
   'hash-join-spill': spillOf('HashJoin'),
   'hash-agg-spill': spillOf('HashAgg'),
   'tmp-storage-limit': {
-    title: 'limit on temporary storage',
     rules: ['quota.tmp-storage', ...PANICS],
     matches: ({ action }) => action === 'full storage',
     unseenOnServers: 'writes after the limit was reached',
   },
   'server-limit': {
-    title: "server's limit",
     rules: ['quota.server-limit.reaction', 'quota.server-limit.kill', 'quota.no-panic'],
     needsServerLimit: true,
     unseenOnServers: 'a kill that came late, or never',
   },
   'victim-choice': {
-    title: 'choice of the victim',
     rules: ['quota.server-limit.victim'],
     needsServerLimit: true,
     unseenOnServers: 'whether the victim was the largest session',
   },
   'gc-trigger': {
-    title: 'GC trigger',
     rules: ['quota.gc-trigger'],
     needsServerLimit: true,
     unseenOnServers: 'the heap at which it fires',
   },
   'memory-alarm': {
-    title: 'alarm and its records',
     rules: ['quota.alarm'],
     unseenOnServers: 'an alarm that was due but not raised; before v6.4, its records',
   },
   'memory-usage': {
-    title: 'table MEMORY_USAGE',
     rules: ['quota.memory-usage'],
     needsServerLimit: true,
   },
   'ops-history': {
-    title: 'table MEMORY_USAGE_OPS_HISTORY',
     rules: ['quota.ops-history'],
     needsServerLimit: true,
   },

@@ -33,6 +33,8 @@ export type PressureCounts = {
   readonly breaches: BreachCounts;
   /** Statements that stayed below it, but spilled or were killed all the same, by ending. */
   readonly belowQuota?: EndingCounts;
+  /** Statements that spilled, but count neither as spilled nor as cancelled after a spill. */
+  readonly otherSpills?: number;
   /** Of the breaches, those of the ledger's verification. */
   readonly verification?: BreachCounts;
   /** All its other executions, by ending. */
@@ -51,7 +53,12 @@ export function countPressure(
   isLedger: boolean,
 ): PressureCounts {
   const affected = records.filter((one) => one.actions.length > 0 || one.hasSpilled);
-  const all = { breaches: countBreaches(records, faults), belowQuota: endingsBelowQuota(affected) };
+  const { length: otherSpills } = records.filter(isOtherSpill);
+  const all = {
+    breaches: countBreaches(records, faults),
+    belowQuota: endingsBelowQuota(affected),
+    ...(otherSpills > 0 && { otherSpills }),
+  };
   if (!isLedger) return all;
   const own = records.filter(({ isVerification }) => isVerification);
   return {
@@ -62,6 +69,15 @@ export function countPressure(
     outgrown: Number(own.some(isBreach)),
     first: firstEvents(own),
   };
+}
+
+/** A statement may spill, and then panic or be interrupted. */
+function isOtherSpill(record: PressureRecord): boolean {
+  const { actions, outcome, hasSpilled } = record;
+  if (outcome === 'spilled' || (outcome === 'cancelled' && hasSpilled && isBreach(record)))
+    return false;
+  const spills = actions.filter(({ action }) => action === 'spill');
+  return spills.length > 0 ? spills.some(({ reason }) => reason !== 'forced') : hasSpilled;
 }
 
 function endingsBelowQuota(records: readonly PressureRecord[]): EndingCounts {

@@ -1,5 +1,7 @@
 /** The counters of a run's memory in words. */
+
 import { count } from '../../base/counted.ts';
+import { listInWords } from '../../base/list-in-words.ts';
 import type { EndingCounts } from './pressure-counts.ts';
 import type { PressureEnding } from './pressure-record.ts';
 
@@ -18,14 +20,15 @@ const MILD: Phrases = {
   interrupted: 'was ended by a fault or KILL',
 };
 
+/** These words differ from the labels of the breaches, because they count other statements. */
 const BELOW_QUOTA: Required<Phrases> = {
   spilled: 'spilled at the soft limit',
   forced: 'spilled because a test forced it',
   killed: "killed by the server's limit",
-  cancelled: 'cancelled by another limit',
-  panicked: 'panicked',
-  throttled: 'throttled',
-  completed: 'completed before the action took effect',
+  cancelled: 'stopped by another limit',
+  panicked: 'ended in a panic',
+  throttled: 'slowed down',
+  completed: 'done before TiDB acted',
   interrupted: 'ended by a fault or KILL',
 };
 
@@ -45,11 +48,9 @@ export function describeEndings(
   endings: EndingCounts,
   phrases = hasDrasticEnding(endings) ? DRASTIC : MILD,
 ): string {
-  const parts = occurred(phrases, endings).map(
-    ([words, times]) => `${words} ${formatTimes(times)}`,
+  return listInWords(
+    occurred(phrases, endings).map(([words, times]) => `${words} ${formatTimes(times)}`),
   );
-  const last = parts.pop();
-  return [...parts, parts.length > 0 ? `and ${last}` : last].join(', ');
 }
 
 export function formatTimes(times: number): string {

@@ -23,6 +23,8 @@ const ACTIONS: Readonly<Partial<Record<ActionName, PressureAction['action']>>> =
   cancel: 'cancel',
 };
 
+const STOPS: readonly PressureAction['action'][] = ['cancel', 'kill', 'full storage'];
+
 /** The records of the statements that have ended. */
 export function endedRecords({ panics, picks, statements }: Episodes): PressureRecord[] {
   const panicked = new Set(panics.filter(isSessionPanic).map(nameOf));
@@ -83,6 +85,10 @@ function actionsOf(statement: Episode, kill: PickEvent | undefined): PressureAct
   if (kill) actions.push({ atUs: kill.atUs, action: 'kill', reason: 'server limit' });
   if (isOutOfSpace(errorText))
     actions.push({ atUs: endedUs, action: 'full storage', reason: 'storage limit' });
+  // An operator that cannot spill any further ends its statement without TiDB's action.
+  const isStopped = actions.some(({ action }) => STOPS.includes(action));
+  if (!isStopped && outcomeOf(statement) === 'cancelled')
+    actions.push({ atUs: endedUs, action: 'cancel', reason: 'quota' });
   return distinctActions(actions);
 }
 

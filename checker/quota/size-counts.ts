@@ -5,7 +5,7 @@
  */
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
-import { type Histogram, histogramOf } from '../figures.ts';
+import { type Histogram, histogramOf } from '../histogram.ts';
 import { endingOfRecord, type PressureEnding, type PressureRecord } from './pressure-record.ts';
 
 /** `killed`: by the server's limit, below its own quota. */

@@ -9,7 +9,7 @@ import { CatalogueChecks } from './catalogue-checks.ts';
 import type { RunCheck, RunFacts } from './run-check.ts';
 
 const FACTS: RunFacts = {
-  measured: { load: [], verifications: [], serverMemory: {} },
+  measured: { load: [], verifications: [], residentBytes: [] },
   operations: { ok: 3, fail: 0, info: 0 },
   ledger: { transfers: 3, verifications: 1 },
   faults: [],
@@ -79,7 +79,7 @@ describe.each(RUN_CHECKS.map((check) => [check.name, check] as const))('%s', (_,
 test('a row that cannot be written says so, and the other rows remain', () => {
   const counters = { workload: { operations: 5 }, memory: {} };
   expect(rowsOfChecks({ counters, violations: {} })).toMatchObject([
-    { name: 'workload', lines: ['5 operations'] },
+    { name: 'workload', lines: ['5 successful operations'] },
     { name: 'memory', verdict: 'unknown' },
   ]);
 });

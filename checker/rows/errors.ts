@@ -29,6 +29,4 @@ export const ERRORS: RunCheck<ErrorCounters> = {
     const details = excused === 0 ? [] : [`${counted(excused, 'error')} caused by faults`];
     return { row: { lines, details } };
   },
-  // The errors of a fault are part of its downtime.
-  figures: () => [],
 };

@@ -23,8 +23,6 @@ export const EVENTS: RunCheck<EventCounters> = {
     split: splits,
     merge: merges,
   }),
-  // These counts follow from the faults.
-  figures: () => [],
 };
 
 /**

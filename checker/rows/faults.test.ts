@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAULTS } from './faults.ts';
 
-const STANDING = { violation: undefined, runs: 1, undecided: 0, expectedPanics: '' };
+const STANDING = { violation: undefined, runs: 1, undecided: 0, endedEarly: 0, isRunning: false };
 
 test('the row names a nemesis that injected nothing, without --verbose', () => {
   const byNemesis = { random_kill: 3, subcritical_skews: 0 };

@@ -1,9 +1,8 @@
-import { count, counted } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
-import { samplesIn } from '../figures.ts';
-import { describeDowntime, describeFaultKind } from '../recovery/downtime-words.ts';
-import { countDowntime, type DowntimeCounters, downtimeIn } from '../recovery/merged-downtime.ts';
+import { state, stateEach } from '../figures/state.ts';
+import { countDowntime, type DowntimeCounters } from '../recovery/merged-downtime.ts';
 import { reportFault } from '../run-checks.ts';
 import type { RunCheck } from './run-check.ts';
 
@@ -24,7 +23,7 @@ export const FAULTS: RunCheck<FaultCounters> = {
   name: 'faults',
   rule: {
     id: 'faults.took-effect',
-    text: 'every fault affected its target, unless another fault prevented it',
+    text: 'every fault must affect its target, unless another fault prevented it',
     unit: 'injection',
     skips: 'another fault prevented it, or PD had nothing to move',
     subject: 'faults',
@@ -47,29 +46,24 @@ export const FAULTS: RunCheck<FaultCounters> = {
       ...(downtime && { downtime: countDowntime(downtime) }),
     }),
   }),
-  describe({ effective, withoutEffect = 0, pointsFired = 0, byNemesis = {}, downtime = {} }) {
-    const [worst] = downtimeIn(downtime);
-    const longest =
-      worst &&
-      `the longest downtime was ${describeDowntime(worst.worstSeconds)}, ${describeFaultKind(worst.fault)}`;
-    const points = pointsFired > 0 && `${counted(pointsFired, 'fault point')} fired`;
-    const idle = withoutEffect > 0 && `${counted(withoutEffect, 'planned fault')} had no effect`;
-    const others = [idle, points].filter((part) => part !== false);
+  describe(faults) {
+    const { effective, pointsFired = 0, byNemesis = {}, downtime = {} } = faults;
     const unused = Object.keys(byNemesis).filter((name) => byNemesis[name] === 0);
     const didNothing = unused.length > 0 ? [`${unused.join(', ')} injected nothing`] : [];
-    if (effective === 0) return { row: { lines: [others.join('; ') || 'none', ...didNothing] } };
-    const line = [`${count(effective)} injected`, longest].filter(Boolean).join('; ');
-    return { row: { lines: [line, ...didNothing], details: others } };
+    const idle = stateEach(['idleFaults'], { faults });
+    const points = pointsFired > 0 ? [`${counted(pointsFired, 'fault point')} fired`] : [];
+    if (effective === 0)
+      return {
+        row: {
+          lines: [idle.length > 0 ? 'none took effect' : 'none', ...didNothing],
+          details: [...idle, ...points],
+        },
+      };
+    const hasDowntime = Object.keys(downtime).length > 0;
+    const longest = hasDowntime ? `; ${state('longestDowntime', { faults })}` : '';
+    const lines = [state('faults', { faults }) + longest, ...didNothing];
+    return { row: { lines, details: [...idle, ...points] } };
   },
-  figures: ({ downtime = {} }) =>
-    Object.entries(downtime).map(([fault, { histogram }]) => ({
-      name: `downtime ${describeFaultKind(fault)}`,
-      unit: 'seconds',
-      worse: 'higher',
-      statistic: 'mean',
-      dependsOn: ['machine'],
-      samples: samplesIn(histogram, 10),
-    })),
 };
 
 function countByNemesis(

@@ -1,17 +1,9 @@
-import { count, counted } from '../../base/counted.ts';
-import { totalOf } from '../counters.ts';
-import { type Figure, samplesIn } from '../figures.ts';
-import { type BreachCounts, describeOutcomes, otherBreaches } from '../quota/breach-counts.ts';
-import {
-  countMechanisms,
-  describeMechanisms,
-  type MechanismTable,
-  mechanismsIn,
-  summarizeMechanisms,
-} from '../quota/mechanism-counts.ts';
-import { countPressure, type PressureCounts, sessionPanicsIn } from '../quota/pressure-counts.ts';
+import { counted } from '../../base/counted.ts';
+import { figureOf, state, stateBreaches, stateEach } from '../figures/state.ts';
+import { countMechanisms, type MechanismTable, mechanismsIn } from '../quota/mechanism-counts.ts';
+import { countPressure, type PressureCounts } from '../quota/pressure-counts.ts';
 import { describeBelowQuota } from '../quota/pressure-words.ts';
-import { type ResultRow, type RowVerdicts, type RunCheck, verdictRow } from './run-check.ts';
+import { type RunCheck, verdictRow } from './run-check.ts';
 
 export type MemoryCounters = PressureCounts & {
   /** By the name of a mechanism of memory control: how often it acted, and whether it held. */
@@ -27,75 +19,59 @@ export const MEMORY: RunCheck<MemoryCounters> = {
       ...(run.mechanisms && { mechanisms: countMechanisms(run.mechanisms, run) }),
     }),
   }),
-  describe(counters, verdicts) {
-    const { breaches } = counters;
-    const all = breaches.total === 0 ? 'no quota breach' : counted(breaches.total, 'quota breach');
-    const panics = sessionPanicsIn(counters);
-    const withoutPanic = breaches.total === 0 ? all : `no session panic in ${all}`;
-    const outcome =
-      panics === 0 ? withoutPanic : `${all}; ${count(panics)} ${verdicts.expectedPanics}`;
-    const stated = verdictRow(verdicts, outcome, all);
-    // Without a breach there is no success to claim, and an expected panic is still a panic.
-    const row = breaches.total > 0 && panics === 0 ? stated : withoutTick(stated);
-    const lines = [...row.lines, summarizeMechanisms(counters.mechanisms) ?? []].flat();
+  describe(memory, verdicts) {
+    const counters = { memory };
+    const breaches = stateBreaches(counters);
+    const below = stateEach(['belowQuota'], counters).map(
+      (figure) => `${figure}: ${describeBelowQuota(memory.belowQuota ?? {})}`,
+    );
+    const figures = [breaches, ...neededBelowQuota(memory)].join('; ');
     const details = [
-      ...describeBreaches(counters, verdicts),
-      ...describeOthers(counters),
-      ...describeMechanisms(counters.mechanisms),
+      ...stateEach(['verificationBreaches', 'breachesDuringFaults'], counters),
+      ...below,
     ];
-    return { row: { ...row, lines, ...(details.length > 0 && { details }) } };
+    const stated = verdictRow(verdicts, `no session panic; ${figures}`, figures);
+    if (stated.verdict !== 'valid') return { row: { ...stated, details } };
+    // An accepted panic is still a panic, and without a breach there is no success to claim.
+    if (figureOf('panics', counters) > 0) {
+      const line = `${state('panics', counters)}, which the settings accept; ${figures}`;
+      return { row: { lines: [line], details } };
+    }
+    if (figureOf('breaches', counters) > 0) return { row: { ...stated, details } };
+    return { row: { lines: isSubjectOfRun(memory) ? [`not tested; ${figures}`] : [], details } };
   },
-  situations: ({ breaches, verification, belowQuota = {}, mechanisms }) => ({
-    'quota-breach': breaches.total,
-    spill: breaches.spilled + (breaches.cancelledAfterSpill ?? 0) + (belowQuota.spilled ?? 0),
-    cancel: breaches.cancelled,
+  situations: (memory) => ({
+    'quota-breach': memory.breaches.total,
+    spill: spillsIn(memory),
+    cancel: memory.breaches.cancelled,
     // A run without a panic has missed nothing, unless it requires one.
-    panic: sessionPanicsIn({ breaches, belowQuota }) || undefined,
-    'verification-breach': verification?.total,
-    ...Object.fromEntries(mechanismsIn(mechanisms).map(([name, { acted }]) => [name, acted])),
+    panic: figureOf('panics', { memory }) || undefined,
+    'verification-breach': memory.verification?.total,
+    ...Object.fromEntries(
+      mechanismsIn(memory.mechanisms).map(([name, { acted }]) => [name, acted]),
+    ),
   }),
-  // Fewer cancellations are no gain if they have become panics.
-  figures: ({ breaches: { total, spilled, cancelled, panicked } }) => [
-    shareOf(spilled, total, 'spilled'),
-    { ...shareOf(panicked, total, 'panicked'), worse: 'higher' },
-    { ...shareOf(cancelled + panicked, total, 'were cancelled or panicked'), worse: 'higher' },
-  ],
 };
 
-function shareOf(part: number, total: number, words: string): Figure {
-  const samples = samplesIn({ 0: total - part, 1: part });
-  const name = `quota breaches that ${words}`;
-  return { name, unit: 'share', statistic: 'mean', dependsOn: ['length', 'probe'], samples };
+function isSubjectOfRun({ ledgers, mechanisms }: MemoryCounters): boolean {
+  return ledgers !== undefined || mechanismsIn(mechanisms).length > 0;
 }
 
-function withoutTick(row: Pick<ResultRow, 'verdict' | 'lines'>): typeof row {
-  return row.verdict === 'valid' ? { lines: row.lines } : row;
+/** The statements that spilled, however they ended. */
+function spillsIn({ breaches, belowQuota = {}, otherSpills = 0 }: MemoryCounters): number {
+  const { spilled, cancelledAfterSpill = 0 } = breaches;
+  return spilled + cancelledAfterSpill + (belowQuota.spilled ?? 0) + otherSpills;
 }
 
-function describeBreaches(
-  { breaches, verification }: MemoryCounters,
-  verdicts: RowVerdicts,
-): string[] {
-  if (breaches.total === 0) return [];
-  const isViolated = verdicts.violation !== undefined && !verdicts.violation.isExpected;
-  const outcomes = (some: BreachCounts): string =>
-    describeOutcomes(some, isViolated ? undefined : verdicts.expectedPanics);
-  const during = `${count(breaches.duringFaults)} of the breaches overlapped a fault`;
-  if (verification === undefined) return [outcomes(breaches), during];
-  const parts = [
-    [verification, 'by the verification'],
-    [otherBreaches(breaches, verification), 'by other statements'],
-  ] as const;
-  return [
-    ...parts
-      .filter(([{ total }]) => total > 0)
-      .map(([some, origin]) => `${counted(some.total, 'breach')} ${origin}: ${outcomes(some)}`),
-    during,
-  ];
-}
-
-function describeOthers({ belowQuota = {} }: MemoryCounters): string[] {
-  const total = totalOf(belowQuota);
-  if (total === 0) return [];
-  return [`${counted(total, 'statement')} below the quota: ${describeBelowQuota(belowQuota)}`];
+/** The endings below the quota without which the breaches would seem to contradict another figure. */
+function neededBelowQuota(memory: MemoryCounters): string[] {
+  const { breaches, belowQuota = {}, verification, verificationBelowQuota: own = {} } = memory;
+  const needed = (['spilled', 'cancelled'] as const).filter(
+    (ending) => (verification?.[ending] ?? 0) + (own[ending] ?? 0) > breaches[ending],
+  );
+  return [...needed, 'panicked' as const].flatMap((ending) => {
+    const times = belowQuota[ending] ?? 0;
+    const verb = ending === 'cancelled' ? 'failed' : ending;
+    return times === 0 ? [] : `${counted(times, 'other')} ${verb} below the quota`;
+  });
 }

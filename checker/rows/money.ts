@@ -1,4 +1,4 @@
-import { counted } from '../../base/counted.ts';
+import { state, stateEach } from '../figures/state.ts';
 import { type RunCheck, verdictRow } from './run-check.ts';
 
 export type MoneyCounters = {
@@ -11,12 +11,6 @@ export type MoneyCounters = {
   /** Other successful operations, such as the queries of readers. */
   readonly otherOperations: number;
 };
-
-/** Not "verifications": after a cancelled one, a scan in slices may have given the total. */
-export function describeSums(verifications: number): string {
-  const times = verifications === 1 ? 'once' : counted(verifications, 'time');
-  return `all balances were summed ${times}`;
-}
 
 /** The row of the ledger's checks. */
 export const MONEY: RunCheck<MoneyCounters> = {
@@ -31,20 +25,14 @@ export const MONEY: RunCheck<MoneyCounters> = {
         otherOperations: operations.ok - ledger.transfers,
       },
   }),
-  describe({ transfers, unknownCommits = 0, verifications }, verdicts) {
-    const figures = counted(transfers, 'transfer');
+  describe(money, verdicts) {
+    const transfers = state('transfers', { money });
     // Without a total, nothing shows that the money is there.
-    const decided = verifications === 0 ? { ...verdicts, undecided: verdicts.runs } : verdicts;
-    const details = [
-      describeSums(verifications),
-      ...(unknownCommits > 0
-        ? [`${counted(unknownCommits, 'commit')} had an unknown outcome`]
-        : []),
-    ];
-    return {
-      row: { ...verdictRow(decided, `conserved in ${figures}`, `${figures} in all`), details },
-    };
+    const decided = money.verifications > 0 ? verdicts : { ...verdicts, undecided: verdicts.runs };
+    const details = [state('totals', { money }), ...stateEach(['unknownCommits'], { money })];
+    // A failure names a transfer by its place in the history, which may be above their number.
+    const [figures, ...others] = verdicts.violation ? ['', transfers] : [transfers];
+    const row = verdictRow(decided, `conserved in ${transfers}`, figures ?? '');
+    return { row: { ...row, details: [...others, ...details] } };
   },
-  // These counts follow from the throughput.
-  figures: () => [],
 };

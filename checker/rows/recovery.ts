@@ -1,4 +1,3 @@
-import { count, counted } from '../../base/counted.ts';
 import type { RecoveryPeriod } from '../recovery/summary.ts';
 import { type Described, type RunCheck, verdictRow } from './run-check.ts';
 
@@ -26,18 +25,11 @@ export const RECOVERY: RunCheck<RecoveryCounts> = {
       };
     },
   }),
-  describe({ recovered, collapsed, notChecked }, verdicts): Described {
-    const decided = recovered + collapsed;
-    if (decided === 0) return {};
-    const figures = `the load recovered in ${count(recovered)} of ${counted(decided, 'comparison')}`;
-    const details = [
-      `the load was compared ${counted(decided + notChecked, 'time')} with that before the faults`,
-      ...(notChecked > 0 ? [`${count(notChecked)} of these could not decide`] : []),
-    ];
-    const row = verdictRow(verdicts, 'throughput returned after the faults', figures);
-    return { row: { ...row, details } };
+  describe({ recovered, collapsed }, verdicts): Described {
+    if (recovered + collapsed === 0) return {};
+    const outcome = collapsed === 0 ? 'returned' : 'did not always return';
+    const words = `throughput ${outcome} after the faults`;
+    return { row: verdictRow(verdicts, words, words) };
   },
   situations: ({ recovered, collapsed }) => ({ recovery: recovered + collapsed }),
-  // A collapse is compared as a failure.
-  figures: () => [],
 };

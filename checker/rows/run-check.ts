@@ -11,11 +11,11 @@
  * (`row-subject.ts`). `catalogue.ts` lists all rows.
  */
 
-import { count } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import type { Target } from '../../nemesis/faults/targets.ts';
 import type { Harm } from '../../rules/harm.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import type { Label } from '../../rules/label.ts';
 import type { RuleDeclaration } from '../../rules/rule.ts';
 import type { SituationCounts, SituationName } from '../../rules/situations.ts';
@@ -23,7 +23,6 @@ import type { ErrorSummary } from '../causes/error-summary.ts';
 import type { CheckCollector } from '../check.ts';
 import type { CheckResult, VerdictKind } from '../checker.ts';
 import type { Counters } from '../counters.ts';
-import type { Figure } from '../figures.ts';
 import type { Op } from '../history.ts';
 import type { JudgedFinding } from '../quota/mechanism-counts.ts';
 import type { MechanismEvidence } from '../quota/memory-mechanisms.ts';
@@ -41,10 +40,8 @@ export interface RunCheck<Counted extends Counters = Counters> {
   start(): StartedCheck<Counted>;
   /** Gets the counters of one run, or their sums over a soak. */
   describe(counters: Counted, verdicts: RowVerdicts): Described;
-  /** How often its situations arose, from the same counters. Those with 0 are *not checked*. */
+  /** How often its situations arose, from the same counters. Those with 0 were not tested. */
   situations?(counters: Counted): SituationCounts;
-  /** What to compare between two results, from the counters of one run. Default: each counter. */
-  figures?(counters: Counted): Figure[];
 }
 
 export interface OwnRule extends Omit<RuleDeclaration, 'when' | 'check' | 'subject'> {
@@ -109,10 +106,10 @@ export type RegionEvents = {
 export interface PerformanceSamples {
   /** Of the most frequent operation, in intervals without a fault. */
   readonly load: readonly { readonly perSecond: number; readonly latencyUs: number | undefined }[];
-  /** The peak of each verification; with the rows of its table, if no memory limit has acted. */
-  readonly verifications: readonly { readonly bytes: number; readonly rows: number | undefined }[];
-  /** By component, such as `tikv`: the peak of its largest server in each interval, in bytes. */
-  readonly serverMemory: Readonly<Record<string, readonly number[]>>;
+  /** The peak of each verification that no memory limit has restricted, and the rows of its table. */
+  readonly verifications: readonly { readonly bytes: number; readonly rows: number }[];
+  /** The resident memory of the largest TiDB in each interval; empty unless Wavetank started it. */
+  readonly residentBytes: readonly number[];
 }
 
 /** The verdicts of the checks that a row covers. */
@@ -123,8 +120,10 @@ export interface RowVerdicts {
   readonly runs: number;
   /** Of those, the runs in which one of the checks could not decide. */
   readonly undecided: number;
-  /** What to call a panic that is no violation. */
-  readonly expectedPanics: string;
+  /** Of those, the runs that ended before their final checks. */
+  readonly endedEarly: number;
+  /** Whether the run is still in progress. */
+  readonly isRunning: boolean;
 }
 
 export interface Described {
@@ -149,25 +148,33 @@ export interface ResultRow {
  * it says what went wrong, and then gives the figures.
  */
 export function verdictRow(
-  { violation, runs, undecided }: RowVerdicts,
+  verdicts: RowVerdicts,
   success: string,
   figures: string,
 ): Pick<ResultRow, 'verdict' | 'lines'> {
+  const { violation, undecided, isRunning } = verdicts;
   if (violation?.harm !== undefined) {
-    const { harm, isExpected, label, seed } = violation;
-    const where = seed === undefined ? '' : ` in seed ${seed}`;
-    const lines = [`${describeHarm(harm, isExpected, label)}${where}; ${figures}`];
+    const { isExpected, label, seed } = violation;
+    const where = seed === undefined ? '' : `, as in seed ${seed}`;
+    const lines = [[describeHarm(violation, label) + where, figures].filter(Boolean).join('; ')];
     return isExpected ? { lines } : { verdict: 'invalid', lines };
   }
+  if (isRunning) return { lines: [`checked when the run ends; so far ${figures}`] };
   if (undecided === 0) return { verdict: 'valid', lines: [success] };
-  const where = runs === 1 ? '' : ` in ${count(undecided)} of ${count(runs)} seeds`;
-  return { verdict: 'unknown', lines: [`not fully checked${where}; ${figures}`] };
+  return { verdict: 'unknown', lines: [`not fully checked; ${whyUndecided(verdicts)}`, figures] };
+}
+
+function whyUndecided({ runs, undecided, endedEarly }: RowVerdicts): string {
+  const subject = runs === 1 ? 'the run' : counted(undecided, 'seed');
+  return `${subject} ${endedEarly === undecided ? 'ended early' : 'left too little evidence'}`;
 }
 
 /** What a row says of a violation. */
 export interface RowViolation {
   readonly rule: string;
   readonly harm: Harm;
+  /** Which part broke the rule; absent if that is not known. */
+  readonly site?: string;
   /** Only in a soak. */
   readonly seed?: string;
   /** Present if `expected-findings` accepts it, or if its label does not fail the run. */

@@ -50,7 +50,6 @@ export const SCRIPTS: RunCheck<ScriptCounts> = {
     );
     return { row: { lines, ...(hasMore && { details }) } };
   },
-  figures: () => [],
 };
 
 /** Failures come first, because a statement that was left out is seldom a surprise. */

@@ -10,7 +10,7 @@ import { describeSize, SIZE, summarizeSize } from './size.ts';
 
 const MIB = 2 ** 20;
 const QUERY = 'The query that sums all balances';
-const FACTS = '(quota 1 GiB, scale 1/1024)';
+const FACTS = '(quota 1 GiB; production sizes, from a 1/1024 scale model)';
 const OUTCOMES = {
   '.': 'completed',
   s: 'spilled',
@@ -52,20 +52,17 @@ test.each([
   [
     'a single early spill',
     '.s..sssssscccc',
-    [BOTH, 'Before that, it spilled once, at about 1.5 million rows.'],
+    [BOTH, 'Below that size it spilled once, at 1.5 million.'],
   ],
   [
     'an early cancellation that a fault has slowed down',
     '.C..sssssscccc',
-    [BOTH, 'Before that, it was cancelled once, at about 1.5 million rows, when TiKV was killed.'],
+    [BOTH, 'Below that size it was cancelled once, at 1.5 million, when TiKV was killed.'],
   ],
   [
     'a single panic at the end',
     '....ssssssp',
-    [
-      `${QUERY} spills from about 3 million rows ${FACTS}.`,
-      'It panicked once, at about 6 million rows.',
-    ],
+    [`${QUERY} spills from about 3 million rows ${FACTS}.`, 'It panicked once, at 6 million.'],
   ],
   ['a single kill for the server', '.k..sssssscccc', [BOTH]],
   [
@@ -86,7 +83,7 @@ test.each([
 
 test('a table that does not grow has no threshold, but endings and a peak', () => {
   expect(describeSize(sizesOf('sccc', 1))).toEqual([
-    `${QUERY} spilled once, and was cancelled 3 times, at 1 million rows (peak 1.2 GiB, quota 1 GiB, scale 1/1024).`,
+    `${QUERY} spilled once, and was cancelled 3 times, at 1 million rows (peak about 1.2 GiB, quota 1 GiB; production sizes, from a 1/1024 scale model).`,
   ]);
   expect(summarizeSize(sizesOf('sccc', 1))).toEqual({
     verification: 'cancelled 3 of 4',
@@ -96,11 +93,11 @@ test('a table that does not grow has no threshold, but endings and a peak', () =
 });
 
 test('a query that always fits has a row only if the user gave the size of its table', () => {
-  const verdicts = { violation: undefined, runs: 1, undecided: 0, expectedPanics: '' };
+  const verdicts = { violation: undefined, runs: 1, undecided: 0, endedEarly: 0, isRunning: false };
   const linesOf = (requested: number) =>
     SIZE.describe({ ...sizesOf('...', 1), requested }, verdicts).row?.lines;
   expect(linesOf(0)).toEqual([]);
-  expect(linesOf(1)?.[0]).toContain('completed in memory every time, at 1 million rows');
+  expect(linesOf(1)?.[0]).toContain('completed in memory 3 times, at 1 million rows');
 });
 
 test('a soak gives thresholds only if every seed has them, under one quota', () => {

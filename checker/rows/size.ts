@@ -1,14 +1,13 @@
 import { count } from '../../base/counted.ts';
 import { formatBytes, formatRoughBytes, formatRows, roughly } from '../../base/full-size.ts';
 import { totalOf } from '../counters.ts';
-import type { Histogram } from '../figures.ts';
+import type { Histogram } from '../histogram.ts';
 import { describeEndings, formatTimes } from '../quota/pressure-words.ts';
 import {
   countSizes,
   FAILURES,
   LEAST_GROWTH,
   type SizeCounters,
-  type SizeEnding,
   type Threshold,
 } from '../quota/size-counts.ts';
 import { describeFaultKind, kindOfFault } from '../recovery/downtime-words.ts';
@@ -48,18 +47,23 @@ export const SIZE: RunCheck<SizeCounters> = {
   describe(counters, { runs }) {
     const { requested, endings } = counters;
     const lines = describeSize(counters, runs);
-    const isOfInterest = requested > 0 || totalOf(endings) > (endings.completed ?? 0);
-    return { row: isOfInterest ? { lines } : { lines: [], details: lines } };
+    const hasLeftMemory = totalOf(endings) > (endings.completed ?? 0);
+    const isOfInterest = requested > 0 || (hasLeftMemory && isUniform(counters, runs));
+    // The sentences share their lines, so that a result stays short.
+    const paragraph = [lines.join(' ')];
+    return { row: isOfInterest ? { lines: paragraph } : { lines: [], details: paragraph } };
   },
-  figures: () => [],
 };
 
-/** Whole sentences. Seeds with different quotas or scales have no size in common. */
+/** Seeds with different quotas or scales have no size in common. */
+function isUniform({ scale, quotaBytes }: SizeCounters, runs: number): boolean {
+  return runs === 1 || (valuesOf(scale).length === 1 && valuesOf(quotaBytes).length === 1);
+}
+
+/** Whole sentences. */
 export function describeSize(counters: SizeCounters, runs = 1): string[] {
-  const { scale, quotaBytes, endings } = counters;
-  const isUniform =
-    runs === 1 || (valuesOf(scale).length === 1 && valuesOf(quotaBytes).length === 1);
-  if (!isUniform) return [`${QUERY} ${describeOutcome(counters)}.`];
+  const { endings } = counters;
+  if (!isUniform(counters, runs)) return [`${QUERY} ${describeEndings(endings, PAST)}.`];
   const thresholds = thresholdsIn(counters, runs).map(([ending, threshold], i) =>
     describeThreshold(ending, threshold, i === 0 ? ' rows' : ''),
   );
@@ -69,13 +73,13 @@ export function describeSize(counters: SizeCounters, runs = 1): string[] {
     (['cancelled', 'panicked'] as const).some(
       (ending) => endings[ending] && totalOf(counters.thresholds?.[ending]?.rows) < runs,
     );
-  const early = runs === 1 ? describeEarly(counters) : [];
   if (thresholds.length === 0 || hidesFailures) {
     const { peak } = summarizeSize(counters);
-    const facts = describeFacts(counters, peak && `peak ${peak}`);
-    const outcome = describeOutcome(counters);
-    return [`${QUERY} ${outcome}, ${describeTable(counters)}${facts}.`, ...early];
+    const facts = describeFacts(counters, peak && `peak about ${peak}`);
+    const outcome = describeEndings(endings, PAST);
+    return [`${QUERY} ${outcome}, ${describeTable(counters)}${facts}.`];
   }
+  const early = runs === 1 ? describeEarly(counters) : [];
   return [`${QUERY} ${thresholds.join(', and ')}${describeFacts(counters)}.`, ...early];
 }
 
@@ -107,17 +111,18 @@ function describeEarly({ early = {}, thresholds = {} }: SizeCounters): string[] 
     const [size] = valuesOf(rows).map(roughly);
     const [threshold] = valuesOf(thresholds[ending]?.rows).map(roughly);
     if (size === undefined || size === threshold) continue;
-    const where = `${times === 1 ? '' : 'first '}at about ${formatRows(size)} rows`;
+    const where = `${times === 1 ? 'at' : 'first at'} ${formatRows(size)}`;
     const parts = [formatTimes(times), where, ...Object.keys(faults).map(describeFaultKind)];
-    return [`${threshold ? 'Before that, it' : 'It'} ${PAST[ending]} ${parts.join(', ')}.`];
+    return [`${threshold ? 'Below that size it' : 'It'} ${PAST[ending]} ${parts.join(', ')}.`];
   }
   return [];
 }
 
-/** `at 50 million rows`. */
+/** `at 50 million rows`, or `while the table grew from 3 million to 4 million rows`. */
 function describeTable({ fewestRows, mostRows }: SizeCounters): string {
   const [fewest = 0, most = 0] = [valuesOf(fewestRows)[0], valuesOf(mostRows).at(-1)];
-  return `at ${describeRange(most < LEAST_GROWTH * fewest ? [fewest] : [fewest, most])} rows`;
+  if (most < LEAST_GROWTH * fewest) return `at ${formatRows(fewest)} rows`;
+  return `while the table grew from ${describeRange([fewest, most])} rows`;
 }
 
 /** `3 million`, or `3 million to 4 million`. */
@@ -126,20 +131,15 @@ function describeRange(sorted: readonly number[]): string {
   return [...new Set(ends)].join(' to ');
 }
 
-function describeOutcome({ endings }: SizeCounters): string {
-  const [only, ...others] = Object.keys(endings) as SizeEnding[];
-  if (only === undefined || others.length > 0) return describeEndings(endings, PAST);
-  return `${PAST[only]} ${endings[only] === 1 ? 'once' : 'every time'}`;
-}
-
-/** ` (quota 1 GiB, scale 1/1024)`. */
+/** ` (quota 1 GiB; production sizes, from a 1/1024 scale model)`. */
 function describeFacts({ quotaBytes, scale }: SizeCounters, ...others: string[]): string {
   const quotas = valuesOf(quotaBytes);
   const [least = 0, most = 0] = [quotas[0], quotas.at(-1)];
   const quota = [...new Set([least, most].map(formatBytes))].join(' to ');
   const scales = valuesOf(scale).filter((denominator) => denominator > 1);
-  const facts = [...others, most > 0 && `quota ${quota}`, ...scales.map((n) => `scale 1/${n}`)];
-  const text = facts.filter(Boolean).join(', ');
+  const facts = [...others, most > 0 && `quota ${quota}`].filter(Boolean).join(', ');
+  const models = scales.map((n) => `production sizes, from a 1/${n} scale model`);
+  const text = [facts, ...models].filter(Boolean).join('; ');
   return text && ` (${text})`;
 }
 

@@ -1,4 +1,4 @@
-import { counted } from '../../base/counted.ts';
+import { state } from '../figures/state.ts';
 import type { RunCheck } from './run-check.ts';
 
 export type WorkloadCounters = {
@@ -12,7 +12,5 @@ export const WORKLOAD: RunCheck<WorkloadCounters> = {
   start: () => ({
     count: ({ ledger, operations }) => (ledger ? undefined : { operations: operations.ok }),
   }),
-  describe: ({ operations }) => ({ row: { lines: [counted(operations, 'operation')] } }),
-  // This count follows from the throughput.
-  figures: () => [],
+  describe: (workload) => ({ row: { lines: [state('operations', { workload })] } }),
 };

@@ -1,6 +1,7 @@
 /** The text and the outcome of a recorded statement. */
 
 import { counted } from '../../base/counted.ts';
+import { kindOf } from '../../base/sql-text/kind.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
 import type { QueryResult } from '../shared/session.ts';
 import { textOf } from '../tidb/language.ts';
@@ -35,7 +36,8 @@ export function endOf(statement: SentStatement) {
   if (end === undefined) return undefined;
   const { atUs } = end;
   const result = resultOf(statement);
-  if (result !== undefined) return { atUs, outcome: 'ok', text: resultText(result) } as const;
+  if (result !== undefined)
+    return { atUs, outcome: 'ok', text: resultText(result, sqlOf(statement)) } as const;
   if (end.error !== undefined || response?.reply.kind !== 'error') {
     return { atUs, outcome: 'lost', text: 'the connection was lost' } as const;
   }
@@ -43,9 +45,12 @@ export function endOf(statement: SentStatement) {
   return { atUs, outcome: 'error', text: `${code} ${message}` } as const;
 }
 
-function resultText({ columns, rows, affectedRows }: QueryResult): string {
+function resultText({ columns, rows, affectedRows }: QueryResult, sql: string): string {
+  // A write that has changed nothing may be the very defect.
   if (columns.length === 0)
-    return affectedRows === 0 ? 'ok' : `${counted(affectedRows, 'row')} changed`;
+    return affectedRows > 0 || kindOf(sql) === 'write'
+      ? `${counted(affectedRows, 'row')} changed`
+      : 'ok';
   if (rows.length === 0) return 'no rows';
   const texts: string[] = [];
   let chars = 0;

@@ -88,13 +88,15 @@ test('under act, five nights call a defect new, then known, then not seen', asyn
   expect(second.issueTitle).toBeUndefined();
 
   const third = await nightOf(repository, DEFECTIVE, 3);
-  expect(third.issueTitle).toBe(`A wrong answer in seed 3000000: the ${SUBJECT} (1 new, 0 known)`);
+  expect(third.issueTitle).toBe(`A wrong answer in seed 3000000: the ${SUBJECT} (1 new failure)`);
   for (const text of [third.summary, third.post])
     expect(text).toMatch(/^### ✗ invalid: a wrong answer.*drawn twice.*\nNew; .*--seed=3000000 /s);
   expect(indexOf(third).novelties).toEqual(['new']);
 
   const fourth = await nightOf(repository, DEFECTIVE, 4);
-  expect(fourth.issueTitle).toBe(`A wrong answer in seed 4000000: the ${SUBJECT} (0 new, 1 known)`);
+  expect(fourth.issueTitle).toBe(
+    `A wrong answer in seed 4000000: the ${SUBJECT} (1 known failure)`,
+  );
   for (const text of [fourth.summary, fourth.post, ...indexOf(fourth).novelties])
     expect(text).toMatch(new RegExp(`^known since ${third.name}`, 'im'));
 

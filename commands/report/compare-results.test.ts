@@ -39,21 +39,20 @@ test('two soaks give a short table and a page, and a regression fails nothing', 
   const { exitCode, stdout } = await report('ledger-1', 'ledger-2');
   expect(exitCode).toBe(0);
   expect(stdout).toMatchInlineSnapshot(`
-    "From A to B: 1 failure appeared (lost data); 1 figure is worse
-    A            ✓ valid: ledger on simulated TiDB, 20 seeds
-                 store/soak/ledger-1
-    B            ✗ invalid: ledger on simulated TiDB, 21 seeds
-                 store/soak/ledger-2
-    set-up       the same
-    failures     appeared: lost data in 1 seed: acc17 lost a posting
-    figure                                      A          B
-    downtime when TiKV was killed          15.1 s     29.9 s  +98 % worse
-    throughput without a fault               20/s     18.6/s  no clear difference
-    downtime when PD was paused             8.2 s      7.9 s  no clear difference
-    memory of the verification per row  395 bytes  406 bytes  no clear difference
-    latency without a fault                7.1 ms     6.9 ms  no clear difference
-    peak memory of the verification     458.1 KiB  469.2 KiB  no clear difference
-    peak memory of TiDB                   1.2 MiB    1.2 MiB  no clear difference
+    "From A to B: 1 failure appeared (lost data); the figure "mean downtime when a server fails" is worse
+    A         ✓ valid: ledger on simulated TiDB, 20 seeds
+              store/soak/ledger-1
+    B         ✗ invalid: ledger on simulated TiDB, 21 seeds
+              store/soak/ledger-2
+    set-up    the same
+    failures  appeared: lost data in 1 seed: acc17 lost a posting
+    figure                                              A          B
+    mean downtime when a server fails              11.6 s     23.2 s  +100 % worse
+    throughput without a fault                       20/s     18.6/s  no clear difference
+    peak memory of the verification at full size  371 KiB  385.2 KiB  no clear difference
+    memory of the verification per added row        190 B    197.2 B  no clear difference
+    latency without a fault                        7.1 ms     6.9 ms  no clear difference
+    peak resident memory of TiDB                  1.2 MiB    1.2 MiB  no clear difference
     report: store/compare/ledger-1_ledger-2_cf0a0e.html"
   `);
   expect(existsSync(join(home, stdout.split('report: ')[1] ?? 'none'))).toBe(true);
@@ -100,8 +99,8 @@ test('two runs differ in their set-up if one fault of their plans is longer', ()
   expect(compareResults(until(5), until(6)).setup).toMatchObject([{ name: 'fault plan' }]);
 });
 
-test('a run does not differ from itself', async () => {
-  const { stdout } = await report(OLD_RUNS[1], OLD_RUNS[1], '--json');
+test('a result does not differ from itself', async () => {
+  const { stdout } = await report('ledger-1', 'ledger-1', '--json');
   const { setup, figures } = JSON.parse(stdout) as ResultComparison;
   expect(setup).toEqual([]);
   expect(figures.length).toBeGreaterThan(0);
@@ -133,8 +132,8 @@ test('two ledgers with different quota probes compare how their verifications en
   };
   const comparison = compareResults(side('on', 18, 0, 900), side('off', 0, 1, 300));
   const text = renderComparisonText(comparison, { colour: false, columns: 80 });
-  expect(text).toContain('A: the verification spilled 2 times, and was cancelled 18 times');
-  expect(text).toContain('B: the verification spilled 2 times, and panicked once');
+  expect(text).toContain('A: the query that sums all balances spilled 2 times,');
+  expect(text).toContain('B: the query that sums all balances spilled 2 times, and panicked once');
   expect(text).not.toMatch(/not comparable|incomparable/);
 });
 

@@ -1,4 +1,5 @@
 import { formatCommand } from '../../base/format-command.ts';
+import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type ComparedResult, compareResults } from '../../reports/comparison/compare.ts';
 import { type ChartedRun, chartedRun } from '../../reports/comparison/comparison-data.ts';
@@ -10,6 +11,7 @@ import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
 import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { comparedSoak } from '../../runner/soak/nights/compared-soak.ts';
 import { readFigures, sampledSeeds } from '../../runner/soak/nights/soak-figures.ts';
+import { writeIndex } from '../../runner/soak/results-folder/write-index.ts';
 import { readSoak } from '../../runner/soak/state/read-soak.ts';
 import { findResult, type SavedResult } from './find-result.ts';
 import { type Notify, savePage } from './write-page.ts';
@@ -38,10 +40,14 @@ export async function compareSaved(
   }
   const [a, b] = [readSide(first, notify), readSide(second, notify)];
   const comparison = compareResults(a.result, b.result);
-  const path = comparisonPath(await outOf(flags), comparison);
+  const out = await outOf(flags);
+  const path = comparisonPath(out, comparison);
   const runs = a.charts && b.charts && ([a.charts, b.charts] as const);
   const html = comparisonPage(path, { comparison, ...(runs && { runs }) });
-  return { ...comparison, page: savePage(path, html, notify) };
+  const page = savePage(path, html, notify);
+  // The index links to the new page. A read-only store has neither.
+  if (page === path) ifPossible(() => writeIndex(out, [], notify));
+  return { ...comparison, page };
 }
 
 function readSide(

@@ -74,8 +74,8 @@ test('the run that a cancellation names ends with the comparison of the two', as
       await page.goto(pathToFileURL(join(home, path)).href);
       await page.waitForSelector('canvas');
       const [ofA, ofB] = await page.locator('.legend').allTextContents();
-      expect(ofA).toMatch(/^A: Peak memory of each verification.*panic/s);
-      expect(ofB).toMatch(/^B: Peak memory of each verification.*cancel/s);
+      expect(ofA).toMatch(/^A: Peak memory of the query that sums all balances.*panic/s);
+      expect(ofB).toMatch(/^B: Peak memory of the query that sums all balances.*cancel/s);
       expect(ofB).not.toContain('panic');
       await inEachTab(page, () => expectSound(page));
     }, look);

@@ -32,6 +32,7 @@ const WORKER = `
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 process.on('message', (message) => {
+if (message.jobs) return;
 if (message === 'leave') return process.disconnect();
 const { run, out } = message.task;
 const { verdict, log, cause: given } = ENDINGS[run.profile];

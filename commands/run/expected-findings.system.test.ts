@@ -61,7 +61,7 @@ test.each([
     configure(lines);
     const { exitCode, text, read, page } = await wavetank(command);
     expect(exitCode).toBe(0);
-    expect(text).toContain(`expected     ${WRONG_TOTAL}`);
+    expect(text).toContain(`expected  ${WRONG_TOTAL}`);
     expect(text).toMatch(/^✓ valid: data was corrupted as expected/m);
     expect(text).not.toMatch(/✗|--config/);
     expect(read(json)).toMatch(/"expected":[^}]*wrong-total/);
@@ -102,7 +102,7 @@ test('one defect of memory control is one cause, and each signature needs its li
   const command =
     'soak memory --run-time=2s --seeds=1 --no-shrink --tidb-version=v8.5.0 --bug=mem.cancelUntyped';
   const failed = await wavetank(command);
-  expect(failed.text).toContain('(1 distinct cause)');
+  expect(failed.text).toContain('(1 distinct failure)');
   expect(failed.text).not.toContain(WAVETANK_DEFECT);
   const panic = '  - "session panic: untyped cancellation"';
   expect(failed.lines).toContain(panic);

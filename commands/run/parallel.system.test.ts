@@ -54,6 +54,7 @@ describe('when one worker fails while another is busy, no worker is left', () =>
     const answer = { schema: 'wavetank.run/1', verdict: 'unknown',
       checks: [{ name: 'run.complete', cause: 'interrupted' }] };
     process.on('message', (message) => {
+      if (message.jobs) return;
       if (message === 'leave') return process.disconnect();
       if (typeof message === 'string') return process.send({ answer, residentBytes: 0 });
       fs.writeFileSync(folder + '/pid-' + process.pid, '');

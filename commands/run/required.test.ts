@@ -17,14 +17,14 @@ test('a run is unknown without a required situation, and says what provokes it',
   expect((await wavetankIn(folder, ...run, '--nemesis=region-shuffle')).exitCode).toBe(0);
 });
 
-test('the row "not checked" has the names that `list` prints and `require` takes', async () => {
-  const folder = temporaryFolder();
-  const { stdout } = await wavetankIn(folder, 'run', ...QUIET_BANK, '--nemesis=none');
-  const [, names = ''] =
-    /^not checked +(.*?), +and \d+ more/ms.exec(stdout.replace(/\n +/g, ' ')) ?? [];
-  const listed = (await wavetankIn(folder, 'list', 'situations')).stdout.match(/^\S+/gm);
-  expect(names.split(', ')).toContain('spill');
-  expect(listed).toEqual(expect.arrayContaining(names.split(', ')));
+test('only --verbose lists what never arose, with the settings that the run lacks', async () => {
+  const run = (...flags: string[]) =>
+    wavetankIn(temporaryFolder(), 'run', ...QUIET_BANK, '--nemesis=none', ...flags);
+  expect((await run()).stdout).not.toContain('never');
+  const { stdout } = await run('--verbose');
+  expect(stdout.replace(/\s+/g, ' ')).toContain(
+    'behaviour under faults: never; needs --nemesis=random_kill',
+  );
 });
 
 test('a wrong name is refused before the run', async () => {

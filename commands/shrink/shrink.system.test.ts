@@ -98,7 +98,7 @@ test(
     const small = ['--preset=hot', '--accounts=5', '--concurrency=4', '--seed=1', '--run-time=4s'];
     const defect = '--bug=txn.lockRecordDropped';
     const { stdout } = await wavetankIn(project, 'run', 'ledger', ...old, ...small, defect);
-    expect(stdout).toMatch(/^1\) a crash or panic .*^2\) a broken internal rule /ms);
+    expect(stdout).toMatch(/^1\) a panic .*^2\) a broken internal rule /ms);
     const shrink = (...more: string[]) =>
       execa(process.execPath, [PROGRAM, 'shrink', '--jobs=1', '--json', ...more], {
         cwd: project,

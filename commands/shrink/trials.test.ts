@@ -10,6 +10,7 @@ const WORKER = `
   };
   let timer;
   process.on('message', (message) => {
+    if (message.jobs) return;
     clearTimeout(timer);
     if (message === 'leave') process.disconnect();
     else if (message === 'stop') reply(true);

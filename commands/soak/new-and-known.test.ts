@@ -78,7 +78,7 @@ test('the terminal and the job summary lead with the worst harm, and with the co
   saveNight(out, 20, WRONG_TOTAL);
   const report = saveNight(out, 21, SAMPLE_RESULTS);
   const text = renderSoakText(report, { colour: false });
-  const title = '✗ invalid: lost data in seed 10; causes: 2 new, 1 known';
+  const title = '✗ invalid: lost data in seed 10; 2 new failures, 1 known';
   expect(text.split('\n', 1)).toEqual([title]);
   expect(text).toMatch(/^1\) lost data, new +seed 10\n +acc17 lost a posting\.\n +repeat .*=10$/m);
   expect(githubNoteOfSoak(report).summary).toContain(`### ${title}; soak of ledger`);
@@ -88,7 +88,7 @@ test('a tolerated unknown seed is not counted, and comes after a known failure',
   saveNight(out, 20, WRONG_TOTAL);
   const unknown = sampleResult('2', { outcome: 'unknown', check: 'ledger.verified' });
   const report = saveNight(out, 21, [unknown, ...WRONG_TOTAL], { maxUnknown: 50 });
-  expect(leadOfSoak(report)).toBe('a wrong answer in seed 11; causes: 0 new, 1 known');
+  expect(leadOfSoak(report)).toBe('a wrong answer in seed 11; 1 known failure');
   expect(report.failures.map(({ outcome }) => outcome)).toEqual(['invalid', 'unknown']);
 });
 
@@ -117,28 +117,28 @@ describe('wavetank report, after a night of two soaks,', () => {
       WRONG_TOTAL,
       VALID,
       'all-21',
-      '✗ invalid: a wrong answer in seed 11; causes: 0 new, 1 known',
+      '✗ invalid: a wrong answer in seed 11; 1 known failure',
     ],
     [
       'the one with a new failure',
       LOST_POSTING,
       WRONG_TOTAL,
       'all-21',
-      '✗ invalid: lost data in seed 10; causes: 1 new, 1 known',
+      '✗ invalid: lost data in seed 10; 1 new failure, 1 known',
     ],
     [
       'the first with a common failure',
       LOST_POSTING,
       LOST_POSTING,
       'all-21',
-      '✗ invalid: lost data in seed 10; causes: 1 new, 0 known',
+      '✗ invalid: lost data in seed 10 and 1 other; 1 new failure',
     ],
     [
       'the one with the worse harm',
       WRONG_TOTAL,
       LOST_POSTING,
       'ledger-21',
-      '✗ invalid: lost data in seed 10; causes: 1 new, 1 known',
+      '✗ invalid: lost data in seed 10; 1 new failure, 1 known',
     ],
     ['the newer if both are valid', VALID, VALID, 'ledger-21', '✓ valid'],
   ])('opens %s', async (_, short, long, soak, headline) => {

@@ -40,7 +40,7 @@ describe('a lost transfer beside a harmless known defect', () => {
   });
 
   test('is new', () => {
-    expect(printed.split('\n')[0]).toBe('✗ invalid: lost data in seed 4; causes: 1 new, 1 known');
+    expect(printed.split('\n')[0]).toBe('✗ invalid: lost data in seed 4; 1 new failure, 1 known');
   });
 
   test('decides its run, whose evidence does not blame the known defect', () => {

@@ -26,7 +26,7 @@ test('a green night names its target, and the last night of each recent failure'
     '',
     'not seen since 2026-11-11: ledger.total-zero: summed to 12, not 0, at 0:01:10',
     'ledger-12, soak of ledger on simulated TiDB v6.5.0, v8.5.0: 2 valid, 0 invalid, 0 unknown',
-    'trend: no earlier night has figures of the same set-up',
+    'trend: no earlier night has the same set-up',
   ]);
 });
 

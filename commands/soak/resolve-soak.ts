@@ -116,7 +116,11 @@ async function fromFlags(
     say(`the earlier attempt is now in ${setAside(earlier, out)}`);
   }
   const digests = await digestsOfPlan(absolute);
-  const folder = SoakFolder.create(out, path, plan, seeds, { shard, digests });
+  const folder = SoakFolder.create(out, path, plan, seeds, {
+    shard,
+    digests,
+    isNight: flags.night,
+  });
   if (flags.seeds !== undefined) return { folder, out };
   return { folder, out, repeat: repeatCommand(caseName, flags, seeds) };
 }

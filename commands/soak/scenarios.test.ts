@@ -250,7 +250,7 @@ scenarios:
       resultOf: () => ({ counters: { memory: { breaches } } }),
     });
     expect(scenarioRows(report?.scenarios ?? [])).toMatchObject([
-      { breaches: '2 spilled, 3 other' },
+      { breaches: '5: 2 spilled to disk, and 3 ended in another way' },
     ]);
   });
 

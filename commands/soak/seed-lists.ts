@@ -52,9 +52,7 @@ function caseRow(name: string, parts: readonly CaseTotals[]): PageCase {
     name,
     verdict: seen.map(({ outcome }) => verdictOfOutcome(outcome)).reduce(worst),
     outcomes: seen.map(({ outcome, seeds }) => `${count(seeds)} ${outcome}`).join(', '),
-    operations: sum(({ operations }) => operations),
     faults: sum(({ faults }) => faults),
-    seconds: sum(({ seconds }) => seconds),
   };
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
+import { situationsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { githubNoteOfSoak } from './soak-github.ts';
 import { renderSoakText } from './soak-text.ts';
@@ -19,11 +20,14 @@ test('a soak adds up its seeds, and names the checks that none of them exercised
   expect(report.coverage?.totals.breaches.duringFaults).toBe(2);
   expect(textOf(FIRST, SECOND)).toContain(
     [
-      'money        ✓ conserved in 1,200 transfers',
-      'memory       ✓ no session panic in 10 quota breaches',
-      'faults       8 injected',
-      'not checked  own-rules (needs the case ./your-case.mjs)\n',
+      'money     ✓ conserved in 1,200 transfers',
+      'memory    ✓ no session panic; 10 statements exceeded their quota:',
+      '          6 spilled to disk, and 4 were cancelled',
+      'faults    8 injected\n',
     ].join('\n'),
+  );
+  expect(situationsOfSoak(report)).toContainEqual(
+    expect.objectContaining({ name: 'own-rules', howOften: 'never' }),
   );
   expect(githubNoteOfSoak(report).summary).toContain('- **money:** ✓ conserved in 1,200 transfers');
 });
@@ -44,12 +48,12 @@ test('the rows count a failed seed too, while `coverage.totals` has only the val
   const report = sampleSoakReport([FIRST, SECOND, failed]);
   expect(report.coverage).toMatchObject({ totals: { transfers: 1200 }, notExercised: [] });
   expect(textOf(FIRST, SECOND, failed)).toContain(
-    'money        ? not fully checked in 1 of 3 seeds; 1,800 transfers in all',
+    'money     ? not fully checked; 1 seed left too little evidence\n          1,800 transfers',
   );
 });
 
 test('rows that lack the seeds of an older version say so', () => {
-  expect(textOf(FIRST, SECOND, sampleResult('3'))).toContain('counted      only 2 of 3 seeds');
+  expect(textOf(FIRST, SECOND, sampleResult('3'))).toContain('counted   only 2 of 3 seeds');
 });
 
 test('a soak of an older version has no totals', () => {
@@ -67,7 +71,7 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
     sampleResult('3', ledger(5)),
     sampleResult('4', { ...ledger(5), outcome: 'invalid', check: 'quota.no-panic' }),
   ];
-  expect(textOf(...results)).toContain('memory       ✗ a crash or panic in seed 4;');
+  expect(textOf(...results)).toContain('memory    ✗ a panic, as in seed 4;');
   expect(sampleSoakReport(results).counters).toMatchObject({ memory: { ledgers: 3, outgrown: 2 } });
 });
 
@@ -77,13 +81,15 @@ test('money is not conserved if a seed lost some after another violation', () =>
     check: 'history.timestamps',
     unexpected: ['ledger.acked-present'],
   });
-  expect(textOf(FIRST, failed)).toMatch(/money +✗ lost data in seed 3;.*memory +✓ no session/s);
+  expect(textOf(FIRST, failed)).toMatch(
+    /money +✗ lost data, as in seed 3\n.*memory +✓ no session/s,
+  );
 });
 
 test('a check that has thrown in a seed has a row, whatever else that seed has violated', () => {
   const counters = { failedChecks: { 'state.pd': 1 } };
   const failed = sampleResult('3', { outcome: 'invalid', check: 'pd.ids' });
   expect(textOf(FIRST, { ...failed, counters })).toContain(
-    'no verdict   state.pd: the checker itself failed in 1 seed',
+    'no verdict  state.pd: the checker itself failed in 1 seed',
   );
 });

@@ -16,7 +16,7 @@ test('the job summary says what was tested, what failed and where the report is'
   const failures = report.failures.map((group) => ({ ...group, report: 'runs/9/report.html' }));
   const { summary } = githubNoteOfSoak({ ...report, failures });
   expect(summary).toContain('8 valid, 3 invalid, 0 unknown, 1 harness error');
-  expect(summary).toContain('16 min 30 s tested in 12 min 34 s');
+  expect(summary).toContain("16 min 30 s on the cluster's clock, 12 min 34 s of wall time");
   const [screen] = summary.split('<details>');
   expect(screen).toContain('- **a wrong answer in seeds 9, 11**: summed to -298');
   expect(screen).toContain('npx wavetank run ledger --seed=10');
@@ -29,7 +29,7 @@ test('the job summary of a shard has only its verdict and its worst harm', () =>
   expect(githubNoteOfSoak(sampleSoakReport(), { part: 2, of: 4 }).summary).toBe(
     '### ✗ invalid: lost data in seed 10; shard 2/4 of the soak of ledger on simulated TiDB, ' +
       'seeds 1..12\n\n**acc17 lost a posting**\n\n' +
-      '8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)\n\n',
+      '8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct failures)\n\n',
   );
 });
 

@@ -33,7 +33,7 @@ test('the page opens with a strip of seeds, and each failure once with its repor
     await page.goto(pathToFileURL(report.page ?? '').href);
     expect(await page.locator('#verdict').textContent()).toBe('✗ invalid');
     expect(await page.locator('h1').textContent()).toBe(
-      'Lost data in seed 10; causes: 2 new, 1 known',
+      'Lost data in seed 10; 2 new failures, 1 known',
     );
     expect(await page.locator('.context').textContent()).toContain('Simulated TiDB');
     expect(await page.locator('.strip .cell').count()).toBe(12);

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { span } from '../../base/virtual-time.ts';
@@ -11,7 +11,7 @@ import type { RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts
 import { SOAK_FILES } from '../../runner/soak/folder/soak-folder.ts';
 import { linksOfFailures, withReplay } from '../../runner/soak/summary/failure-links.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
-import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
+import { leadOfSoak, rowsOfSoak, situationsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import type { SoakSummary } from '../../runner/soak/summary/soak-summary.ts';
 import {
   caseOf,
@@ -55,7 +55,11 @@ function pageOf(report: SoakReport, summary: SoakSummary): SoakPageData {
   const files = [
     ['all runs and soaks', index],
     ...[SOAK_FILES.summary, SOAK_FILES.junit, SOAK_FILES.results].map(
-      (name) => [name, join(folder, name)] as const,
+      (name) =>
+        [
+          name === SOAK_FILES.results ? 'the result of each seed' : name,
+          join(folder, name),
+        ] as const,
     ),
   ] as const;
   return {
@@ -66,6 +70,7 @@ function pageOf(report: SoakReport, summary: SoakSummary): SoakPageData {
       cause: sentence,
       link: linkInRun(report, runDir, FILES.html),
     })),
+    name: basename(folder),
     case: caseOf(report),
     tested: testedBySoak(report),
     seeds: seedsOf(report),
@@ -73,7 +78,7 @@ function pageOf(report: SoakReport, summary: SoakSummary): SoakPageData {
     extent: extentOf(report),
     scenarios: report.scenarios,
     rows: rowsOfSoak(report),
-    counters: report.counters,
+    situations: situationsOfSoak(report, summary.plan),
     downtime: report.coverage?.downtime,
     failures: report.failures.map((group) => withReplay(folder, withExistingFiles(report, group))),
     earlierSoaks: report.earlierSoaks ?? 0,
@@ -98,7 +103,7 @@ function whileRunning(
 ): SoakPageData {
   const failing = seeds.filter(({ violations }) => violations.length > 0).length;
   const finished = report.seeds.done === 0 ? 'no seed has finished yet' : `so far ${report.cause}`;
-  const found = failing === 0 ? '' : `; violations in ${counted(failing, 'running seed')}`;
+  const found = failing === 0 ? '' : `; failures in ${counted(failing, 'running seed')}`;
   return {
     ...page,
     verdict: failing > 0 ? 'invalid' : page.verdict,

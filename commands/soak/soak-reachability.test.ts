@@ -3,7 +3,6 @@ import { COMBINATIONS } from '../../checker/generated-sql/combinations.ts';
 import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
-import { FAULT_PAIRS } from '../../nemesis/sequences.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { combinedInRun, reachedByRun } from '../../runner/soak/summary/soak-reachability.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
@@ -71,6 +70,5 @@ test('a soak reports the second faults that acted, and the missed edge cases of 
   expect(sampleSoakReport(results).reachability).toMatchObject({
     faultPairs: { 'lock-wait > split': 2, 'lock-wait > kill': 1, 'retry > kill': 0 },
   });
-  expect(textOf(...results)).toContain(`2 of ${FAULT_PAIRS.length} pairs reached, after 1 of`);
   expect(textOf(...results)).toContain(` operator edge cases: ${missed}\n`);
 });

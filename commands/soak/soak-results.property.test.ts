@@ -1,10 +1,13 @@
 /** No harm and no count is lost between a seed and the summary, however the soak came about. */
+
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Counters } from '../../checker/counters.ts';
 import { ALL_RULES } from '../../checker/rows/catalogue.ts';
-import { describeHarm, HARMS, harmsData } from '../../rules/harm.ts';
+import type { HarmSummary } from '../../reports/model/failure-group.ts';
+import { HARMS, harmsData } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import { ResultsLog } from '../../runner/soak/folder/results-log.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
@@ -128,8 +131,9 @@ test('every output begins with the worst harm and its seed, and offers no damage
     );
     const worst = HARMS.find((harm) => failing.some((one) => one.harm === harm));
     fc.pre(worst !== undefined);
-    const { seed } = report.harms.find(({ isExpected }) => !isExpected) ?? {};
-    const lead = `${describeHarm(worst ?? 'leak')} in seed ${seed}`;
+    const first = report.harms.find(({ isExpected }) => !isExpected) as HarmSummary;
+    expect(first.harm).toBe(worst);
+    const lead = `${describeHarm(first)} in seed ${first.seed}`;
     const text = renderSoakText(report, { colour: false });
     expect(text.split('\n', 2).join(' ').replace(/ +/g, ' ')).toContain(lead);
     expect(githubNoteOfSoak(report).summary.split('\n', 1)[0]).toContain(lead);

@@ -18,7 +18,7 @@ describe('the summary of a soak', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
       "✗ invalid: lost data in seed 10
       soak of ledger on simulated TiDB
-      8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
+      seeds: 8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct failures)
 
       1) lost data                                                             seed 10
          acc17 lost a posting.
@@ -53,7 +53,7 @@ describe('the summary of a soak', () => {
     expect(renderSoakText(sampleSoakReport(), VERBOSE)).toMatchInlineSnapshot(`
       "✗ invalid: lost data in seed 10
       soak of ledger on simulated TiDB
-      8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
+      seeds: 8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct failures)
 
       1) lost data                                                             seed 10
          acc17 lost a posting.
@@ -72,11 +72,11 @@ describe('the summary of a soak', () => {
 
       seeds          12 of 12 (1..12), ledger
       outcomes       8 valid, 1 hung, 3 invalid
-      time           16 min 30 s tested in 12 min 34 s, median 30× wall time
+      time           16 min 30 s on the cluster's clock, 12 min 34 s of wall time; median 30× wall time
       never reached  not recorded: it needs finished simulated runs of this release
       nemeses        none in 1 seed; 1 kind used, the rarest random_kill in 11 seeds
       determinism    11 seeds run twice, 0 with a different trace
-      bound          3 failures in 11: 27 % of the seeds fail
+      failure rate   3 of 11 seeds failed, which is 27 %
 
       report: store/index.html
       "
@@ -85,16 +85,20 @@ describe('the summary of a soak', () => {
 
   it('of three seeds claims no bound on the failure rate', () => {
     const report = sampleSoakReport(['1', '2', '3'].map((seed) => sampleResult(seed)));
-    expect(renderSoakText(report, VERBOSE)).toContain('0 failures in 3: too few seeds to bound');
+    expect(renderSoakText(report, VERBOSE)).toContain(
+      '0 of 3 seeds failed: too few seeds to bound',
+    );
   });
 
   it('of a clean soak gives a confidence bound on the failure rate', () => {
     const results = Array.from({ length: 300 }, (_, i) => sampleResult(String(i + 1)));
     const text = renderSoakText(sampleSoakReport(results), VERBOSE);
     expect(text).toMatch(
-      /0 failures in 300: with 95 % confidence fewer than 1 % of the seeds fail/,
+      /0 of 300 seeds failed: with 95 % confidence fewer than 1 % of the seeds fail/,
     );
-    expect(text).toMatch(/^✓ valid: soak of ledger on .*\n300 valid, 0 invalid, 0 unknown\n/);
+    expect(text).toMatch(
+      /^✓ valid: soak of ledger on .*\nseeds: 300 valid, 0 invalid, 0 unknown\n/,
+    );
   });
 
   it('of an interrupted soak ends with the command that resumes it', () => {

@@ -3,6 +3,7 @@ import type { ResultRow } from '../../checker/rows/run-check.ts';
 import { describeExtent } from '../../reports/failures/describe.ts';
 import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { describeEarlierSeeds } from '../../reports/summary/run-warnings.ts';
+import { testedRow } from '../../reports/summary/situations.ts';
 import {
   fitted,
   oneLine,
@@ -28,13 +29,13 @@ import { signed } from '../../reports/wording/wording.ts';
 import { adviceOf } from '../../runner/soak/summary/expected-findings.ts';
 import { describeNotSeen } from '../../runner/soak/summary/soak-history.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
-import { leadOfSoak, rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
+import { leadOfSoak, rowsOfSoak, situationsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
 import { extentOf, subjectOfSoak, summaryRows } from '../../runner/soak/summary/soak-totals.ts';
 import { repetitionOf, resumeCommand } from './next-commands.ts';
 
 /** Distinct failures that are shown in full; `summary.json` and the page have all of them. */
 export const FAILURES_SHOWN = 10;
-const ROWS_OF_COVERAGE = ['faults', 'recovery', 'not checked', 'time'];
+const ROWS_OF_COVERAGE = ['faults', 'recovery', 'time'];
 
 export interface SoakTextOptions extends TextOptions {
   /** The results folder in which `replay` looks for a seed, unless it is told another. */
@@ -78,12 +79,13 @@ function headLines(report: SoakReport, options: TextOptions): string[] {
   const { verdict, cause } = report;
   const [lead, subject] = [leadOfSoak(report), oneLine(subjectOfSoak(report))];
   const title = `${painted(options, verdict, signed(verdict))}: ${lead || subject}`;
-  return [title, lead && subject, cause, undetectedDefects(report)];
+  const seeds = report.seeds.done === 0 ? cause : `seeds: ${cause}`;
+  return [title, lead && subject, seeds, undetectedDefects(report)];
 }
 
 /** The failures of a soak need the room of the rows that only say what else it has covered. */
 function rowsToShow(report: SoakReport, { verbose }: TextOptions): ResultRow[] {
-  if (verbose) return rowsOfSoak(report);
+  if (verbose) return [...rowsOfSoak(report), testedRow(situationsOfSoak(report))];
   const rows = [...rowsOfSoak(report), { name: 'time', lines: [extentOf(report)] }];
   const isAlarming = ({ verdict = 'valid' }: ResultRow): boolean => verdict !== 'valid';
   if (report.verdict !== 'invalid') return rows;
@@ -108,7 +110,7 @@ function blockOf(
 /** A soak that passes with `--bug` must not read like one of a healthy cluster. */
 export function undetectedDefects({ seededDefects, verdict, expected }: SoakReport): string {
   if (seededDefects === undefined || verdict === 'invalid') return '';
-  const outcome = expected === undefined ? 'not detected' : 'with only expected violations';
+  const outcome = expected === undefined ? 'not detected' : 'with only expected failures';
   return `seeded defect, ${outcome}: ${seededDefects.join(', ')}`;
 }
 

@@ -9,7 +9,7 @@ test('a failed run annotates its job with the headline, on one line', () => {
   const title = 'ledger on simulated TiDB v8.5.0%2C seed 18446744073709551557';
   expect(annotations).toBe(`::error title=${title}::100 %25 wrong,%0Aand late\n`);
   expect(summary).toContain('**100 % wrong, and late**');
-  expect(summary).toContain('Violated: a.b, all is well.');
+  expect(summary).toContain('Broken rule: a.b, all is well.');
   expect(summary).toContain(report.replayCommand);
 });
 
@@ -23,7 +23,9 @@ test('the job summary names the seeded defect of a run', () => {
   const report = sampleReport({ verdict: 'invalid' });
   const seededDefects = [{ name: 'tso.twoLeaders', effect: 'two members lead' }];
   const { summary } = githubNoteOfRun({ ...report, summary: { ...report.summary, seededDefects } });
-  expect(summary).toContain('This run has a seeded defect: tso.twoLeaders (two members lead)');
+  expect(summary).toContain(
+    '--bug has put a defect into the cluster on purpose: tso.twoLeaders (two members lead)',
+  );
 });
 
 test('a valid run has no annotation', () => {

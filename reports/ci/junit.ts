@@ -1,7 +1,7 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { harmsOfRun } from '../failures/of-run.ts';
 import { escapeHtml } from '../html/template.ts';
@@ -65,9 +65,7 @@ export function renderJunit(run: RunReport): string {
 
 /** `harm: lost data`; empty without a violation. */
 export function describeHarms(violations: readonly Violation[] = []): string {
-  const harms = harmsOfRun(violations).map(({ harm, isExpected }) =>
-    describeHarm(harm, isExpected),
-  );
+  const harms = harmsOfRun(violations).map((harm) => describeHarm(harm));
   return harms.length === 0 ? '' : `harm: ${harms.join('; ')}`;
 }
 

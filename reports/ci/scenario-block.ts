@@ -1,5 +1,5 @@
 import type { ScenarioResult } from '../model/scenario-result.ts';
-import { scenarioRows } from '../wording/scenario-rows.ts';
+import { BREACHES, scenarioRows } from '../wording/scenario-rows.ts';
 import { VERDICT_SIGN } from '../wording/wording.ts';
 import { markdown } from './github.ts';
 
@@ -12,19 +12,12 @@ export function scenarioBlock(scenarios: readonly ScenarioResult[] = []): string
   const rows = shown.map((row) => {
     const name = row.isCombination ? `↳ ${markdown(row.name)}` : `**${markdown(row.name)}**`;
     const result = row.problem === '' ? name : `${name}: ${markdown(row.problem)}`;
-    const { verdict, seeds, operations, breaches, verification, peak } = row;
-    return [
-      VERDICT_SIGN[verdict],
-      result,
-      seeds,
-      operations,
-      breaches,
-      ...last(verification, peak),
-    ];
+    const { verdict, seeds, breaches, verification, peak } = row;
+    return [VERDICT_SIGN[verdict], result, seeds, breaches, ...last(verification, peak)];
   });
   return [
-    ['', 'scenario', 'seeds', 'operations', 'quota breaches', ...last('verification', 'peak')],
-    ['---', '---', '--:', '--:', '---', ...last('---', '--:')],
+    ['', 'scenario', 'seeds', BREACHES, ...last('verification', 'peak')],
+    ['---', '---', '--:', '---', ...last('---', '--:')],
     ...rows,
   ]
     .map((cells) => `| ${cells.join(' | ')} |`)

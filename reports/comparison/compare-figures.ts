@@ -10,11 +10,12 @@
  * | soaks of different seeds | the value of a seed | a case | 10 % |
  *
  * The samples of one run are correlated: a busy machine, for example, slows all of them. So the
- * first kind of comparison requires the larger change.
+ * first kind of comparison requires the larger change. Simulated results of the same seeds need no
+ * test, because a repetition gives the same values.
  */
 import { cached } from '../../base/cached.ts';
 import { counted } from '../../base/counted.ts';
-import type { Figure } from '../../checker/figures.ts';
+import type { Figure } from '../../checker/figures/compared.ts';
 import type { ComparedFigure, FigureResult } from '../model/comparison.ts';
 import { formatFigure, ratioOf, VISIBLE_RATIO } from './comparison-words.ts';
 import { type MatchedFigure, samplesOf, testFigure } from './figure-test.ts';
@@ -26,7 +27,9 @@ import { average, typicalOf } from './typical-value.ts';
 
 /** The chance that any figure of two equal builds is called changed, in either direction. */
 export const SIGNIFICANCE = 0.02;
-const LEAST_RATIO = { paired: 1.25, independent: 1.1 } as const;
+/** Every rise from zero has an infinite ratio, so an exact share must also move by this much. */
+const LEAST_POINTS = 0.1;
+const LEAST_RATIO = { exact: 1.25, paired: 1.25, independent: 1.1 } as const;
 
 export interface FigureRules {
   /** `paired`: the runs with the same seed have the same settings. */
@@ -64,7 +67,7 @@ export function compareFigures(
       const { name, unit, worse } = one.figure;
       const result = resultOf(one, limit, rules);
       const tested = one.test && { p: one.test.p };
-      return { name, unit, ...(worse && { worseIf: worse }), ...one.values, ...tested, result };
+      return { name, unit, worseIf: worse, ...one.values, ...tested, result };
     })
     .sort((x, y) => ORDER[x.result] - ORDER[y.result] || ratioOf(y) - ratioOf(x) || 0);
 }
@@ -72,8 +75,6 @@ export function compareFigures(
 const ORDER: Readonly<Record<FigureResult, number>> = {
   worse: 0,
   better: 0,
-  higher: 0,
-  lower: 0,
   'no clear difference': 1,
   'too few samples': 2,
   incomparable: 3,
@@ -85,7 +86,7 @@ function byNameAndStratum(
 ): Map<string, ByStratum> {
   const all = new Map<string, Map<string, Figure[]>>();
   for (const run of runs) {
-    const stratum = design === 'paired' ? run.seed : run.case;
+    const stratum = design === 'independent' ? run.case : run.seed;
     for (const figure of run.figures) {
       const strata = cached(all, figure.name, () => new Map<string, Figure[]>());
       cached(strata, stratum, () => []).push(figure);
@@ -120,7 +121,7 @@ function measure(ofA: ByStratum, ofB: ByStratum, rules: Required<FigureRules>): 
     ...(allOfA.length > 0 && { a: typicalOf(allOfA) }),
     ...(allOfB.length > 0 && { b: typicalOf(allOfB) }),
   };
-  const over = counted(strata.length, rules.design === 'paired' ? 'seed' : 'case');
+  const over = counted(strata.length, rules.design === 'independent' ? 'workload' : 'seed');
   const tested = strata.length > 0 ? { a: valueOn('a'), b: valueOn('b'), over } : undefined;
   const differs = (side: 'a' | 'b'): boolean =>
     formatFigure(tested?.[side], figure.unit) !== formatFigure(whole[side], figure.unit);
@@ -130,22 +131,26 @@ function measure(ofA: ByStratum, ofB: ByStratum, rules: Required<FigureRules>): 
     samples: sizesOf(samples),
   };
   const isTestable =
-    rules.isComparable(figure) && 2 * probabilityOfDivision(samples) <= rules.level;
+    rules.design !== 'exact' &&
+    rules.isComparable(figure) &&
+    2 * probabilityOfDivision(samples) <= rules.level;
   return { figure, values, matched, ...(isTestable && { test: testFigure(matched) }) };
 }
 
 function resultOf(measured: Measured, limit: number, rules: FigureRules): FigureResult {
   const { figure, values, matched, test } = measured;
   if (!rules.isComparable(figure)) return 'incomparable';
-  if (test === undefined) return 'too few samples';
   const { a = 0, b = 0 } = values.matched ?? values;
   const isHigher = b > a;
   const ratio = ratioOf(values);
-  if (test.p <= limit && test.isHigher === isHigher && ratio >= LEAST_RATIO[rules.design]) {
-    const direction = isHigher ? 'higher' : 'lower';
-    if (figure.worse === undefined) return direction;
-    return figure.worse === direction ? 'worse' : 'better';
+  const isLarge = ratio >= LEAST_RATIO[rules.design];
+  const change = isHigher === (figure.worse === 'higher') ? 'worse' : 'better';
+  if (rules.design === 'exact' && matched.strata.length > 0) {
+    const hasMoved = isLarge && (figure.unit !== 'share' || Math.abs(b - a) >= LEAST_POINTS);
+    return hasMoved ? change : 'no clear difference';
   }
+  if (test === undefined) return 'too few samples';
+  if (test.p <= limit && test.isHigher === isHigher && isLarge) return change;
   const isRuledOut = ratio < VISIBLE_RATIO && rulesOutRegression(figure, matched, limit);
   return isRuledOut ? 'no clear difference' : 'too few samples';
 }

@@ -1,16 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import type { Counters } from '../../checker/counters.ts';
+import { figuresOf } from '../../checker/figures/compared.ts';
+import type { RowCounters } from '../../checker/figures/row-counters.ts';
 import { countPerformance } from '../../checker/rows/performance.ts';
-import type { RunCheck } from '../../checker/rows/run-check.ts';
 import { sampledSeeds } from '../../runner/soak/nights/soak-figures.ts';
 import { measuredSeeds, type SampleBuild } from '../../testing/samples/sample-measured.ts';
 import { SAMPLE_RESULTS, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import type { FigureResult, ResultComparison } from '../model/comparison.ts';
+import { renderComparisonText } from '../text/comparison-text.ts';
 import { type ComparedResult, compareResults } from './compare.ts';
 import { describeComparison } from './comparison-words.ts';
-import { figuresOf } from './sampled-run.ts';
 
-const KILL = 'downtime when TiKV was killed';
+const PEAK = 'peak memory of the verification at full size';
+const KILL = 'mean downtime when a server fails';
 
 function soak(first: number, seeds: number, build: SampleBuild = {}): ComparedResult {
   return {
@@ -43,10 +44,7 @@ describe('soaks with different seeds', () => {
 
   test.each([
     [{ downtime: 2 }, [KILL]],
-    [
-      { verificationMemory: 2 },
-      ['memory of the verification per row', 'peak memory of the verification'],
-    ],
+    [{ verificationMemory: 2 }, ['memory of the verification per added row', PEAK]],
   ])('name the figures that %o has doubled, and no others', (build, names) => {
     for (const comparison of pairs(10, build)) {
       expect(named('worse', comparison).sort()).toEqual(names);
@@ -67,9 +65,8 @@ describe('soaks with different seeds', () => {
     expect(new Set(comparison.figures.map(({ result }) => result))).toEqual(
       new Set(['too few samples']),
     );
-    expect(describeComparison(comparison)).toContain(
-      `too few samples to compare 7 figures, such as ${KILL}`,
-    );
+    expect(describeComparison(comparison)).toContain('too few samples to compare the figures');
+    expect(renderComparisonText(comparison, { colour: false })).not.toContain(KILL);
   });
 
   test('do not report a certain change of 5 %', () => {
@@ -91,14 +88,20 @@ test('faults without downtime do not hide that the others have doubled', () => {
   const withDowntimes = (factor: number): ComparedResult => {
     const waits = Array.from({ length: 12 }, (_, nth) => [factor * (100 + 5 * nth), 1]);
     const histogram = { 0: 20, ...Object.fromEntries(waits) };
-    const counters = { faults: { effective: 32, downtime: { 'kill tikv': { histogram } } } };
-    return { ...soak(1, 0), runs: [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }] };
+    const counters = {
+      faults: { effective: 32, downtime: { 'kill tikv': { overlapped: 0, histogram } } },
+    };
+    return {
+      ...soak(1, 0),
+      runs: [{ seed: `${factor}`, case: 'ledger', figures: figuresOf(counters) }],
+      kind: 'run',
+    };
   };
   expect(named('worse', compareResults(withDowntimes(1), withDowntimes(2)))).toEqual([KILL]);
 });
 
 /** Two soaks of twelve different seeds. The figures of the second have the factor 2. */
-function worseWithDoubled(countersOf: (nth: number, factor: number) => Counters): string[] {
+function worseWithDoubled(countersOf: (nth: number, factor: number) => RowCounters): string[] {
   const [a, b] = [1, 2].map((factor): ComparedResult => {
     const runs = Array.from({ length: 12 }, (_, nth) => ({
       seed: `${factor}00${nth}`,
@@ -113,7 +116,12 @@ function worseWithDoubled(countersOf: (nth: number, factor: number) => Counters)
 test('nor do they hide it in the mean of a seed, even beside negligible downtimes', () => {
   const worse = worseWithDoubled((nth, factor) => {
     const histogram = { 0: nth, 1: nth % 2, [factor * (100 + 5 * nth)]: 1 };
-    return { faults: { effective: nth + 1 + (nth % 2), downtime: { 'kill tikv': { histogram } } } };
+    return {
+      faults: {
+        effective: nth + 1 + (nth % 2),
+        downtime: { 'kill tikv': { overlapped: 0, histogram } },
+      },
+    };
   });
   expect(worse).toEqual([KILL]);
 });
@@ -124,7 +132,7 @@ test('memory that does not grow with the rows is a sample of zero', () => {
       rows,
       bytes: 30_000 * (nth + 1) + (factor - 1) * 10 * rows,
     }));
-    return { performance: countPerformance({ load: [], verifications, serverMemory: {} }) };
+    return { performance: countPerformance({ load: [], verifications, residentBytes: [] }) };
   });
   expect(worse).toEqual(['memory of the verification per added row']);
 });
@@ -135,28 +143,29 @@ test('a doubled cost of each row is found although the fixed cost of the seeds v
       rows,
       bytes: 30_000 * (nth + 1) + factor * (25 + nth) * rows,
     }));
-    return { performance: countPerformance({ load: [], verifications, serverMemory: {} }) };
+    return { performance: countPerformance({ load: [], verifications, residentBytes: [] }) };
   });
   expect(worse).toEqual(['memory of the verification per added row']);
 });
 
-test('two runs have one peak each, which decides nothing but is named if it has doubled', () => {
+test('two runs have one peak each, which decides nothing', () => {
   const withMebibytes = (...samples: number[]): ComparedResult => {
     const counters = {
       performance: countPerformance({
         load: [],
         verifications: [],
-        serverMemory: { tidb: samples },
+        residentBytes: samples,
       }),
     };
-    return { ...soak(1, 0), runs: [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }] };
+    const runs = [{ seed: '1', case: 'ledger', figures: figuresOf(counters) }];
+    return { ...soak(1, 0), isSimulated: false, runs };
   };
   // TiDB v8.5.3 in its first minute, without and with 400 MiB more of live heap.
   const base = withMebibytes(306, 541, 776, 1015, 1252, 1453, 1454, 1471, 1489, 1507, 1527);
   const larger = withMebibytes(768, 951, 1185, 1422, 1660, 1898, 2136, 2374, 2612, 2850, 3096);
   const comparison = compareResults(base, larger);
   expect(comparison.figures).toMatchObject([{ samples: [1, 1], result: 'too few samples' }]);
-  expect(describeComparison(comparison)).toContain('such as peak memory of TiDB');
+  expect(describeComparison(comparison)).toContain('too few samples');
 });
 
 describe('like is compared with like', () => {
@@ -191,8 +200,8 @@ describe('like is compared with like', () => {
 
   test('a longer workload makes only the peaks incomparable', () => {
     expect(named('incomparable', compareResults(a, { ...b, lengthUs: 200 })).sort()).toEqual([
-      'peak memory of TiDB',
-      'peak memory of the verification',
+      PEAK,
+      'peak resident memory of TiDB',
     ]);
   });
 });
@@ -251,15 +260,30 @@ describe('failures', () => {
   });
 });
 
-test('the counters of a check without figures of its own are compared as they are', () => {
-  const check: RunCheck = {
-    name: 'retries',
-    start: () => ({ count: () => ({}) }),
-    describe: () => ({}),
-  };
-  const figures = figuresOf({ retries: { total: 7, byCode: { 9007: 2 } } }, [check]);
-  expect(figures.map(({ name, samples }) => [name, samples])).toEqual([
-    ['retries.total', [7]],
-    ['retries.byCode.9007', [2]],
-  ]);
+test('one simulated seed on two nights needs no statistics', () => {
+  const [same, slower] = [soak(1, 1), soak(1, 1, { downtime: 2 })];
+  expect(describeComparison(compareResults(same, same))).toBe('no clear difference');
+  expect(named('worse', compareResults(same, slower))).toEqual([KILL]);
+  const real = { ...same, isSimulated: false };
+  expect(describeComparison(compareResults(real, real))).toContain('too few samples');
+});
+
+test('a difference that all scenarios share is listed once, and a red scenario is named', () => {
+  const setupWith = (bug: string, quota: string) =>
+    ['bank', 'ledger'].flatMap((of) => [
+      { name: 'bug', value: bug, of },
+      { name: 'mem-quota', value: of === 'bank' ? quota : '1MB', of },
+    ]);
+  const side = (verdict: 'valid' | 'invalid', bug: string, quota: string): ComparedResult => ({
+    ...soak(1, 0),
+    setup: setupWith(bug, quota),
+    scenarios: [
+      { name: 'bank', verdict: 'valid' },
+      { name: 'ledger', verdict },
+    ],
+  });
+  expect(compareResults(side('valid', '', '1MB'), side('invalid', 'x', '2MB'))).toMatchObject({
+    setup: [{ name: 'bug' }, { name: 'bank: mem-quota' }],
+    scenarios: [{ name: 'ledger', a: 'valid', b: 'invalid' }],
+  });
 });

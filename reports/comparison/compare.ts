@@ -1,11 +1,13 @@
 /** Compares two runs or two soaks: their set-up, their failures, and their figures. */
 
-import type { Figure, FigureCondition } from '../../checker/figures.ts';
+import type { Figure, FigureCondition } from '../../checker/figures/compared.ts';
 import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import { type PressureCounts, verificationEndings } from '../../checker/quota/pressure-counts.ts';
 import type { ComparedSide, ComparedVerification, ResultComparison } from '../model/comparison.ts';
+import type { ScenarioResult } from '../model/scenario-result.ts';
 import { compareFailures, type FailuresOfResult } from './compare-failures.ts';
 import { compareFigures, type FigureRules, SIGNIFICANCE } from './compare-figures.ts';
+import { differencesOf, type SetupEntry, shownDifferences } from './compare-setups.ts';
 import { type TestedScope, whyNotShown } from './could-show.ts';
 import type { SampledRun } from './sampled-run.ts';
 
@@ -15,15 +17,10 @@ export interface ComparedResult extends FailuresOfResult, TestedScope {
   readonly side: ComparedSide;
   readonly setup: readonly SetupEntry[];
   readonly runs: readonly SampledRun[];
+  /** Only of a soak of scenarios. */
+  readonly scenarios?: readonly Pick<ScenarioResult, 'name' | 'verdict'>[] | undefined;
   /** Only of a ledger run: the counters of its memory. */
   readonly memory?: PressureCounts | undefined;
-}
-
-export interface SetupEntry {
-  readonly name: string;
-  readonly value: string;
-  /** `generator`: it decides which settings a seed of a soak gets. */
-  readonly role?: 'load' | 'probe' | 'machine' | 'generator';
 }
 
 /** Memory grows with the length of a run. Up to this ratio, that is no clear change. */
@@ -35,7 +32,7 @@ export function compareResults(
   b: ComparedResult,
   level: number = SIGNIFICANCE,
 ): ResultComparison {
-  const differences = differencesOf(a, b);
+  const differences = differencesOf(a.setup, b.setup);
   const withRole = (role: SetupEntry['role']) => differences.filter((one) => one.role === role);
   const loads = withRole('load').map(({ name }) => name);
   const isReal = !a.isSimulated && !b.isSimulated;
@@ -55,7 +52,8 @@ export function compareResults(
     kind: b.kind,
     a: a.side,
     b: b.side,
-    setup: withoutImpliedPlan(differences).map(({ role: _, ...difference }) => difference),
+    setup: shownDifferences(differences),
+    ...changedScenarios(a, b),
     failures: compareFailures(a, b, (violations) => whyNotShown(violations, a, b)),
     ...verificationsOf(a, b),
     figures: compareFigures(runsOfA, runsOfB, { design, level, isComparable }),
@@ -82,9 +80,18 @@ function noteOnWorkloads({ probe, length }: Record<FigureCondition, boolean>): s
     length && 'in length',
     probe && 'in the queries that exceed a quota on purpose (--quota-probe)',
   ];
-  const peaks = length ? 'peaks of memory' : "the peaks of the servers' memory";
-  const figures = `${peaks} and the percentages of all quota breaches`;
-  return `The workloads differ ${ways.filter(Boolean).join(' and ')}, so ${figures} are left out.`;
+  return `The workloads differ ${ways.filter(Boolean).join(' and ')}, so not all figures of memory are comparable.`;
+}
+
+function changedScenarios(
+  a: ComparedResult,
+  b: ComparedResult,
+): Pick<ResultComparison, 'scenarios'> {
+  const scenarios = (b.scenarios ?? []).flatMap(({ name, verdict }) => {
+    const before = a.scenarios?.find((one) => one.name === name)?.verdict ?? verdict;
+    return before === verdict ? [] : { name, a: before, b: verdict };
+  });
+  return scenarios.length === 0 ? {} : { scenarios };
 }
 
 /** These counts need no test, and do not include the breaches that other queries provoke. */
@@ -101,38 +108,18 @@ function verificationsOf(
   return { verification: { a: sideOf(a, a.verification), b: sideOf(b, b.verification) } };
 }
 
-function differencesOf(a: ComparedResult, b: ComparedResult) {
-  const valueIn = ({ setup }: ComparedResult, wanted: string): string =>
-    setup.find(({ name }) => name === wanted)?.value ?? '';
-  const roles = new Map([...b.setup, ...a.setup].map(({ name, role }) => [name, role]));
-  return [...roles]
-    .map(([name, role]) => ({ name, role, a: valueIn(a, name), b: valueIn(b, name) }))
-    .filter((one) => one.a !== one.b)
-    .sort((x, y) => placeOf(x.name) - placeOf(y.name));
-}
-
-/** A digest of the fault plan tells nothing new if the seeds or the listed faults differ. */
-function withoutImpliedPlan<T extends { readonly name: string }>(differences: readonly T[]): T[] {
-  const isImplied = differences.some(({ name }) => IMPLY_ANOTHER_PLAN.includes(name));
-  return differences.filter(({ name }) => !isImplied || name !== 'fault plan');
-}
-
-const IMPLY_ANOTHER_PLAN = ['seed', 'faults', 'kinds of fault'];
-
-/** The settings come between these. */
-const FIRST = ['version', 'commit', 'Wavetank', 'case'];
-const LAST = ['faults', 'kinds of fault', 'fault plan', 'machine'];
-
-function placeOf(name: string): number {
-  return FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(name) + 1;
-}
-
-/** Two soaks are paired seed by seed if most seeds of the smaller one are in both. */
+/**
+ * Two soaks are paired seed by seed if most seeds of the smaller one are in both. The simulation has
+ * no noise, so if both results have the very same seeds, their values are exact.
+ */
 function designOf(
   a: ComparedResult,
   b: ComparedResult,
   hasSameSettings: boolean,
 ): [readonly SampledRun[], readonly SampledRun[], FigureRules['design']] {
+  const seedsOf = ({ runs }: ComparedResult): string => String(runs.map(({ seed }) => seed).sort());
+  if (a.isSimulated && b.isSimulated && hasSameSettings && seedsOf(a) === seedsOf(b))
+    return [a.runs, b.runs, 'exact'];
   const asOneSeed = ({ runs }: ComparedResult) => runs.map((run) => ({ ...run, seed: '' }));
   if (b.kind === 'run') return [asOneSeed(a), asOneSeed(b), 'paired'];
   const seeds = new Set(a.runs.map(({ seed }) => seed));

@@ -8,6 +8,8 @@ export interface ComparisonPageData {
   readonly comparison: ResultComparison;
   /** The reports of A and of B, relative to the page; empty where there is none. */
   readonly links: readonly [a: string, b: string];
+  /** The index of the results folder, relative to the page. */
+  readonly index: string;
   /** Only of two runs. */
   readonly runs?: readonly [a: ChartedRun, b: ChartedRun];
 }

@@ -1,6 +1,6 @@
 /** Selects the samples of a figure, and the test that is valid for them. */
 import { max, median, sum } from 'simple-statistics';
-import type { Figure } from '../../checker/figures.ts';
+import type { Figure } from '../../checker/figures/compared.ts';
 import { fisherTest } from './fisher-test.ts';
 import { rankTest } from './rank-test.ts';
 import { valueOfFigure } from './sampled-run.ts';

@@ -6,7 +6,7 @@
  * bad as A. This is a test of non-inferiority.
  */
 import { max, mean, min } from 'simple-statistics';
-import type { Figure } from '../../checker/figures.ts';
+import type { Figure } from '../../checker/figures/compared.ts';
 import { VISIBLE_RATIO } from './comparison-words.ts';
 import {
   type MatchedFigure,
@@ -21,31 +21,26 @@ import type { Stratum } from './stratum.ts';
 /** A share of zero cannot double, so a rise by this much must have been visible instead. */
 const VISIBLE_SHARE = 0.25;
 
-type Direction = NonNullable<Figure['worse']>;
-
-/** Whether the samples rule out a regression; without a worse direction, a change in either. */
+/** Whether the samples rule out a regression. */
 export function rulesOutRegression(figure: Figure, matched: MatchedFigure, limit: number): boolean {
-  const directions: Direction[] = figure.worse ? [figure.worse] : ['higher', 'lower'];
-  return directions.every((direction) => {
-    if (hasOutlier(figure, matched, direction)) return false;
-    // That B is not half of A means that A is not twice B.
-    const oriented = direction === 'higher' ? matched : swapped(matched);
-    const { p, isHigher } =
-      figure.unit === 'share'
-        ? testSamples(withRaisedShare(samplesOf(oriented)))
-        : testFigure(withDoubledA(oriented));
-    return p <= limit && !isHigher;
-  });
+  if (hasOutlier(figure, matched)) return false;
+  // That B is not half of A means that A is not twice B.
+  const oriented = figure.worse === 'higher' ? matched : swapped(matched);
+  const { p, isHigher } =
+    figure.unit === 'share'
+      ? testSamples(withRaisedShare(samplesOf(oriented)))
+      : testFigure(withDoubledA(oriented));
+  return p <= limit && !isHigher;
 }
 
 /**
  * Ranks ignore how far one run is from the others, so the worst runs are compared directly. One
  * peak can end a server, so peaks are also compared in each stratum.
  */
-function hasOutlier(figure: Figure, { all, strata }: MatchedFigure, direction: Direction): boolean {
+function hasOutlier(figure: Figure, { all, strata }: MatchedFigure): boolean {
   return [all, ...(figure.statistic === 'peak' ? strata : [])].some((runs) => {
     const [a, b] = [runs.a.map(valueOfFigure), runs.b.map(valueOfFigure)];
-    const [low, high] = direction === 'higher' ? [max(a), max(b)] : [min(b), min(a)];
+    const [low, high] = figure.worse === 'higher' ? [max(a), max(b)] : [min(b), min(a)];
     return high > low && high >= VISIBLE_RATIO * low;
   });
 }

@@ -1,7 +1,7 @@
 /** The value of a figure over several runs. */
 import { sum } from 'simple-statistics';
 import { groupBy } from '../../base/group-by.ts';
-import type { Figure } from '../../checker/figures.ts';
+import type { Figure } from '../../checker/figures/compared.ts';
 import { type SampledRun, valueOfFigure } from './sampled-run.ts';
 
 interface Weighted {
@@ -19,14 +19,13 @@ export function typicalOf(figures: readonly Figure[]): number {
   return average(figures[0] as Figure, values);
 }
 
-/** Each figure of some runs, the most frequent first. */
-export function typicalFigures(
-  runs: readonly SampledRun[],
-): (Pick<Figure, 'name' | 'unit'> & { readonly value: number })[] {
-  const figures = runs.flatMap((run) => run.figures);
-  return [...groupBy(figures, ({ name }) => name).values()]
-    .sort((x, y) => y.length - x.length)
-    .map((same) => ({ name: same[0].name, unit: same[0].unit, value: typicalOf(same) }));
+/** The value of each figure of some runs, by its name. */
+export function typicalFigures(runs: readonly SampledRun[]): Map<string, number> {
+  const figures = groupBy(
+    runs.flatMap((run) => run.figures),
+    ({ name }) => name,
+  );
+  return new Map([...figures].map(([name, same]) => [name, typicalOf(same)]));
 }
 
 /**

@@ -12,6 +12,7 @@ import { operationWords } from '../wording/operation-words.ts';
 import { withSides, withSidesInDiagram } from './bridges.ts';
 import { rowsToKeep, type TimeWindow } from './downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './ledger-progress.ts';
+import { type PageLog, pageLog } from './page-log.ts';
 import type { DrawnVerification } from './verifications.ts';
 
 /**
@@ -23,8 +24,7 @@ export interface PageData {
   readonly report: Omit<RunReport, 'series' | 'keyOperations' | 'logSample' | 'faults'> & {
     readonly faults: readonly ShownFault[];
   };
-  /** The lines around the first violation, or else a sample of the whole run. */
-  readonly log: Pick<ViolationWindow, 'logs' | 'logsOmitted'>;
+  readonly log: PageLog;
   /** Present for a run of the ledger whose checks have found nothing. */
   readonly ledger?: LedgerProgress;
   readonly operations: readonly PageSeries[];
@@ -119,11 +119,11 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
     fromUs: first.fromUs - KEEP_AROUND_US,
     toUs: first.untilUs + KEEP_AROUND_US,
   };
-  const { logs = [], logsOmitted = 0 } = first ?? logSample ?? {};
+  const log = pageLog(first, logSample);
   const isHealthy = !standingOf(report).isFinding && report.summary.verdict !== 'invalid';
   return {
     report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs: [] } },
-    log: { logs: logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })), logsOmitted },
+    log: { ...log, logs: log.logs.map((one) => ({ ...one, line: cut(one.line, TEXT_LIMIT) })) },
     ...(isHealthy && isConserved(report) && { ledger: ledgerProgress(series) }),
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
     keyOperations: keyOperations.map(({ op }) => {

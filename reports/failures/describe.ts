@@ -1,6 +1,7 @@
 /** Harms and failures in words, for every output. */
 import { counted } from '../../base/counted.ts';
-import { describeHarm, harmsData } from '../../rules/harm.ts';
+import { harmsData } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
 
@@ -16,15 +17,16 @@ export function leadingHarms(harms: readonly HarmSummary[]): HarmSummary[] {
 }
 
 /**
- * `lost data in seed 7; causes: 2 new, 1 known`. It follows the verdict, and is empty if there is
- * neither. Workflows read the counts from its end.
+ * `lost data in seed 7; 2 new failures, 1 known`. It follows the verdict, and is empty if there is
+ * neither.
  */
 export function describeLead(harms: readonly HarmSummary[], newAndKnown = ''): string {
-  const worst = leadingHarms(harms).map(
-    ({ harm, isExpected, seed }) =>
-      describeHarm(harm, isExpected) + (seed === undefined ? '' : ` in seed ${seed}`),
-  );
-  return [...worst, ...(newAndKnown === '' ? [] : [`causes: ${newAndKnown}`])].join('; ');
+  const worst = leadingHarms(harms).map((harm) => {
+    const { seed, count } = harm;
+    const others = count > 1 ? ` and ${counted(count - 1, 'other')}` : '';
+    return describeHarm(harm) + (seed === undefined ? '' : ` in seed ${seed}${others}`);
+  });
+  return [...worst, ...(newAndKnown === '' ? [] : [newAndKnown])].join('; ');
 }
 
 /** More seeds than this are counted instead of named. */
@@ -32,7 +34,7 @@ const SEEDS_NAMED = 3;
 
 /** `corrupt data in seeds 4, 9`, or `corrupt data in seed 4 and 3 others`. */
 export function describeExtent(summary: HarmSummary): string {
-  const what = describeHarm(summary.harm, summary.isExpected);
+  const what = describeHarm(summary);
   const { seed, seeds = seed === undefined ? [] : [seed], count: total } = summary;
   return seeds.length === 0 ? what : `${what} in ${describeSeeds(seeds, total)}`;
 }
@@ -54,5 +56,5 @@ export function evidenceOfHarm(
   { cause, rules }: HarmSummary,
   failure: Pick<FailureGroup, 'cause'>,
 ): string {
-  return cause === failure.cause || cause === '' ? rules.join(', ') : cause;
+  return cause === failure.cause || cause === '' ? `it breaks ${rules.join(' and ')}` : cause;
 }

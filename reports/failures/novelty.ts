@@ -1,5 +1,5 @@
 /** Decides whether a failure is new or known, for soaks, the index and CI. */
-import { count } from '../../base/counted.ts';
+import { count, counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { NOT_READ_AGAIN } from '../../rules/catalogue/timestamps.ts';
 import { type Harm, harmsData } from '../../rules/harm.ts';
@@ -85,13 +85,15 @@ export function describeNight({ startedAt, commit }: KnownSince): string {
   return `${startedAt.slice(0, 10)}${where}`;
 }
 
-/** `2 new, 1 known`; empty without a failure, or without an earlier soak to compare with. */
+/** `2 new failures, 1 known`; empty without a failure, or without an earlier soak to compare with. */
 export function countNovelties(
   failures: readonly { readonly knownSince?: KnownSince; readonly isTolerated?: true }[],
   hasHistory: boolean,
 ): string {
-  const counted = failures.filter(({ isTolerated }) => !isTolerated);
-  const known = counted.filter(({ knownSince }) => knownSince !== undefined).length;
-  if (counted.length === 0 || !(hasHistory || known > 0)) return '';
-  return `${count(counted.length - known)} new, ${count(known)} known`;
+  const open = failures.filter(({ isTolerated }) => !isTolerated);
+  const known = open.filter(({ knownSince }) => knownSince !== undefined).length;
+  if (open.length === 0 || !(hasHistory || known > 0)) return '';
+  if (known === open.length) return counted(known, 'known failure');
+  const fresh = counted(open.length - known, 'new failure');
+  return known === 0 ? fresh : `${fresh}, ${count(known)} known`;
 }

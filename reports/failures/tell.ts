@@ -6,7 +6,7 @@ import { oneLine } from '../terminal/terminal.ts';
 import { describeAffected } from './describe.ts';
 
 /** What a check adds to the sentence of a violation: its rule, and the number of further ones. */
-const ADDITIONS = /^[a-z][a-z-]*(?:\.[\w-]+)+: | \(and \d+ more\)$/g;
+const ADDITIONS = /^[a-z][a-z-]*(?:\.[\w-]+)+: | \(and [\d,]+ more(?: violations?)?\)$/g;
 /** A check may have truncated a long statement at any character. */
 const CUT_WORD = / [^\s…]+…(?=\s|$)/g;
 

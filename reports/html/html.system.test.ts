@@ -83,7 +83,7 @@ describe.each(['valid', 'unknown', 'invalid'] as const)(
         const noise = await open(page, report);
         expect(await page.locator('#verdict').textContent()).toContain(verdict);
         expect(await page.locator('#cause').textContent()).toBe(
-          verdict === 'valid' ? 'No check was violated' : report.summary.cause,
+          verdict === 'valid' ? 'No check failed' : report.summary.cause,
         );
         expect(await page.title()).toContain(verdict);
         expect(await page.evaluate<number>(INK_OF_FIRST_CHART)).toBeGreaterThan(1000);

@@ -1,5 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs } from '../../base/virtual-time.ts';
+import type { PageLog } from '../drawing/page-log.ts';
 import type { ViolationWindow } from '../model/run-report.ts';
 
 /**
@@ -7,10 +8,13 @@ import type { ViolationWindow } from '../model/run-report.ts';
  * report keeps the nearest, which on real servers may span only a second or two.
  */
 export function describeLogExtent(
-  { logs, logsOmitted }: Pick<ViolationWindow, 'logs' | 'logsOmitted'>,
+  { logs, logsOmitted, hasSample }: PageLog,
   around: Pick<ViolationWindow, 'fromUs' | 'untilUs'> | undefined,
 ): string {
   const lines = counted(logs.length, 'line');
+  if (hasSample && logsOmitted > 0)
+    return `${lines}: those around the failure, and a sample of the whole run. The run folder has ${count(logsOmitted)} more.`;
+  if (hasSample) return `${lines} of the whole run.`;
   const whole = around
     ? `from ${clock(around.fromUs)} to ${clock(around.untilUs)}`
     : 'of the whole run';

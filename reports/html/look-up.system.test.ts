@@ -9,7 +9,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
 import type { ReadValue, TransferValue } from '../../checker/ledger/ledger-ops.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
@@ -130,7 +130,7 @@ test('links lead from the index to a seed and back, and from the first run to th
     await follow(/^soak of bank.*invalid$/, /soak of bank/);
     await openTab(page, 'Seeds');
     for (const [words, seeds] of [
-      [describeHarm(harm), '1'],
+      [describeHarm({ harm, rule }), '1'],
       ['valid', ''],
       [rule, '1'],
     ]) {

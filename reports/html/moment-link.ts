@@ -13,16 +13,22 @@ export interface Place {
   readonly section?: string | undefined;
   readonly moment?: Moment | undefined;
   readonly range?: TimeWindow | undefined;
-  /** The search of the tab Operations. */
+  /** The search of its tab. */
   readonly search?: string | undefined;
+  /** The outcome or the node to which the list of its tab is limited. */
+  readonly only?: string | undefined;
+  /** The number of the operation that is unfolded. */
+  readonly open?: string | undefined;
 }
 
 const seconds = (us: number): number => Math.round(us) / 1e6;
 
-export function formatPlace({ section, moment, range, search }: Place): string {
+export function formatPlace({ section, moment, range, search, only, open }: Place): string {
   const parts = [
     section,
     search && `find=${encodeURIComponent(search)}`,
+    only && `only=${encodeURIComponent(only)}`,
+    open && `open=${encodeURIComponent(open)}`,
     moment && `t=${seconds(moment.atUs)}`,
     moment?.event !== undefined && `event=${moment.event}`,
     range && `range=${seconds(range.fromUs)}..${seconds(range.toUs)}`,
@@ -39,6 +45,8 @@ export function parsePlace(fragment: string): Place {
   return {
     section: [...fields].find(([, value]) => value === '')?.[0],
     search: fields.get('find') ?? undefined,
+    only: fields.get('only') ?? undefined,
+    open: fields.get('open') ?? undefined,
     moment: atUs === undefined ? undefined : { atUs, event },
     range: fromUs === undefined || toUs === undefined ? undefined : { fromUs, toUs },
   };

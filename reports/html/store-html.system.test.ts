@@ -51,7 +51,7 @@ const SOAK: IndexedSoak = {
   startedAt: '2026-11-21T09:46:31.000Z',
   case: 'ledger',
   verdict: 'invalid',
-  cause: '997 valid, 3 invalid, 0 unknown (1 distinct cause)',
+  cause: '997 valid, 3 invalid, 0 unknown (1 distinct failure)',
   seeds: '1..1000',
   unsavedSeeds: 999,
   simulatedSeconds: 90_000,

@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { FigureUnit } from '../../checker/figures.ts';
+import type { FigureUnit } from '../../checker/figures/compared.ts';
 import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { EndingCounts } from '../../checker/quota/pressure-counts.ts';
 import type { HarmSummary } from './failure-group.ts';
@@ -16,6 +16,8 @@ export interface ResultComparison {
   readonly b: ComparedSide;
   /** Only what differs. */
   readonly setup: readonly SetupDifference[];
+  /** The scenarios of both soaks whose verdict has changed; absent if there are none. */
+  readonly scenarios?: readonly ComparedScenario[];
   /** The failures of either result, the worst harm first. */
   readonly failures: readonly ComparedFailure[];
   /** Of two ledger runs: the quota breaches of the verification in each, if either had one. */
@@ -36,6 +38,16 @@ export interface ComparedSide {
   readonly title: string;
   /** Its verdict. */
   readonly verdict: VerdictKind;
+}
+
+/** A scenario whose verdict has changed. */
+export interface ComparedScenario {
+  /** Its name in the configuration file. */
+  readonly name: string;
+  /** Its verdict in A. */
+  readonly a: VerdictKind;
+  /** Its verdict in B. */
+  readonly b: VerdictKind;
 }
 
 /** A part of the set-up that differs. */
@@ -64,27 +76,22 @@ export interface ComparedFailure {
   readonly count: number;
 }
 
-/**
- * `higher` and `lower` are clear changes of a figure for which neither is a regression. With
- * `too few samples`, a regression is neither shown nor ruled out.
- */
+/** With `too few samples`, a regression is neither shown nor ruled out. */
 export type FigureResult =
   | 'worse'
   | 'better'
-  | 'higher'
-  | 'lower'
   | 'no clear difference'
   | 'too few samples'
   | 'incomparable';
 
 /** A figure that at least one of the results has measured. */
 export interface ComparedFigure {
-  /** Such as `downtime when TiKV was killed`. */
+  /** Such as `latency without a fault`. */
   readonly name: string;
   /** The unit of its values. A `share` is between 0 and 1. */
   readonly unit: FigureUnit;
-  /** The direction of a regression; absent if neither is one. */
-  readonly worseIf?: 'higher' | 'lower';
+  /** The direction of a regression. */
+  readonly worseIf: 'higher' | 'lower';
   /** Its value in all of A, as the trend shows it; absent without a sample. */
   readonly a?: number;
   /** Its value in all of B; absent without a sample. */
@@ -96,7 +103,7 @@ export interface ComparedFigure {
   readonly matched?: {
     readonly a: number;
     readonly b: number;
-    /** Such as `3 cases`. */
+    /** Such as `3 seeds`. */
     readonly over: string;
   };
   /** The numbers of samples of A and of B that were compared. */

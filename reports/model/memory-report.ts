@@ -1,6 +1,9 @@
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { LogLine } from './run-report.ts';
 
+/** A report of a longer run has a sample of this many verifications. */
+export const VERIFICATIONS_DRAWN = 500;
+
 export interface MemoryReport {
   /** The quota of most statements, in bytes. */
   readonly quota: number;

@@ -53,7 +53,7 @@ export interface RunReport {
   readonly remarks?: Remarks;
   /** The events that led to the headline's violation. */
   readonly sequence?: Sequence;
-  /** Log lines from the whole run, if it has no first violation. */
+  /** Log lines from the whole run. An earlier release has them only without a first violation. */
   readonly logSample?: Pick<ViolationWindow, 'logs' | 'logsOmitted'>;
   /** The few operations that the checks refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
@@ -227,6 +227,8 @@ export interface Remarks {
   readonly memory?: string;
   /** When the first verification of the ledger that exceeded its quota began. */
   readonly outgrownAtUs?: number;
+  /** By the name of each situation that did not arise: how to provoke it. */
+  readonly advice?: Readonly<Record<string, string>>;
   /** Outages of real servers, and a scheduler without effect. */
   readonly faults: readonly string[];
 }

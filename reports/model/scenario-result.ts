@@ -1,4 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { SizeCounters } from '../../checker/quota/size-counts.ts';
 
 /** What the seeds of a scenario, or of one of its combinations, have done. */
@@ -17,8 +18,8 @@ export interface ScenarioTotals {
   readonly operations: number;
   /** Faults that took effect. */
   readonly faults: number;
-  /** Statements that exceeded a memory limit, and how many of them had each outcome. */
-  readonly breaches: Readonly<Record<'total' | 'spilled' | 'cancelled' | 'panicked', number>>;
+  /** Statements that exceeded their quota, and how many of them had each outcome. */
+  readonly breaches: Omit<BreachCounts, 'duringFaults'>;
   /** Only of the ledger: how its verifications ended, and their peaks at full size. */
   readonly verification?: Pick<SizeCounters, 'endings' | 'peakBytes' | 'requested'>;
   /** Total virtual time of its seeds. */

@@ -2,18 +2,20 @@ import type { VerdictKind } from '../../checker/checker.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { ShownFailure } from './failure-group.ts';
-import type { ResultCounters } from './result-counters.ts';
 import type { Running } from './run-report.ts';
 import type { ScenarioResult } from './scenario-result.ts';
+import type { SituationRow } from './situation-row.ts';
 
 /** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
 export interface SoakPageData {
   readonly verdict: VerdictKind;
   readonly cause: string;
-  /** The worst harm with its seed, and how many causes are new; empty if there is neither. */
+  /** The worst harm with its seed, and how many failures are new; empty if there is neither. */
   readonly lead: string;
   /** The violations of that harm, each with the link to its report. */
   readonly leading: readonly { readonly cause: string; readonly link: string }[];
+  /** The name of its folder. */
+  readonly name: string;
   readonly case: string;
   /** Its target and seeded defects. */
   readonly tested: string;
@@ -25,7 +27,7 @@ export interface SoakPageData {
   readonly extent: string;
   readonly scenarios?: readonly ScenarioResult[] | undefined;
   readonly rows: readonly ResultRow[];
-  readonly counters?: ResultCounters | undefined;
+  readonly situations: readonly SituationRow[];
   /** A failure has `smallest` only if the files of that run exist. */
   readonly failures: readonly ShownFailure[];
   /** Number of soaks with which those were compared. */
@@ -55,13 +57,12 @@ export interface PageCase {
   readonly verdict: VerdictKind;
   /** `12 valid, 1 invalid`. */
   readonly outcomes: string;
-  readonly operations: number;
   readonly faults: number;
-  readonly seconds: number;
 }
 
 export interface PageSeed {
   readonly seed: string;
+  /** Its scenario with the values of its matrix. */
   readonly scenario?: string;
   readonly verdict: VerdictKind;
   readonly outcome: string;

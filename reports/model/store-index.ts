@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { FigureUnit } from '../../checker/figures.ts';
+import type { FigureUnit } from '../../checker/figures/compared.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import type { Violation } from '../../rules/violation.ts';
 import type { ComparedFigure } from './comparison.ts';
@@ -11,6 +11,8 @@ export interface StoreIndex {
   readonly runs: readonly IndexedRun[];
   readonly soaks: readonly IndexedSoak[];
   readonly trends?: readonly NightlyTrend[];
+  /** The pages that compare two results, relative to the index. */
+  readonly comparisons?: readonly string[];
 }
 
 /** The figures of one scenario over the nights, or of the soaks that had the same load. */
@@ -22,7 +24,7 @@ export interface NightlyTrend {
   readonly figures: readonly TrendFigure[];
 }
 
-export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt'> {
+export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt' | 'verdict'> {
   /** Its scenario and the values of its matrix; absent for a soak without scenarios. */
   readonly scenario?: string;
   /** Of the database. */
@@ -30,17 +32,13 @@ export interface TrendNight extends Pick<Indexed, 'name' | 'startedAt'> {
   readonly commit?: string;
   /** What is clearly worse than before, and the link to a comparison that shows it. */
   readonly worse?: { readonly figures: readonly WorseFigure[]; readonly link: string };
-  /** The number of figures for which a regression is ruled out. */
-  readonly notWorse: number;
-  /** The figures for which it is neither shown nor ruled out; only of the last night. */
-  readonly undecided?: readonly WorseFigure[];
+  /** Whether a regression of every other figure is ruled out. */
+  readonly isDecided: boolean;
 }
 
 export interface WorseFigure extends ComparedFigure {
   /** The start of the oldest night, if the figure is worse than on that; absent after a step. */
   readonly since?: string;
-  /** Otherwise the start of the night that had the value `a`. */
-  readonly against?: string;
 }
 
 export interface TrendFigure {
@@ -93,6 +91,8 @@ export interface IndexedSoak extends Indexed {
   readonly seeds: string;
   /** A digest of its settings and seeds, which its shards and its repetitions share. */
   readonly planDigest?: string;
+  /** Only if it has scenarios, and was declared a night. */
+  readonly firstSeed?: string;
   /** As `passed` and `failed` in its summary; absent if they are unknown. */
   readonly passedSeeds?: string;
   readonly failedSeeds?: string;

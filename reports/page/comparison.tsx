@@ -1,22 +1,19 @@
 /** The page of two results. It opens with what differs: failures, set-up, figures and memory. */
+
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { formatCommand } from '../../base/format-command.ts';
 import type { ComparisonPageData } from '../comparison/comparison-data.ts';
 import {
-  byWorsening,
   describeComparison,
   describeFailureHarms,
-  describeFigure,
-  describeOthers,
-  hasChanged,
-  isUndecided,
-  looksWorse,
+  describeScenarioChanges,
 } from '../comparison/comparison-words.ts';
+import { plainSentence } from '../failures/tell.ts';
 import type { ComparedFailure, ResultComparison, SetupDifference } from '../model/comparison.ts';
 import { asSentence, short } from '../wording/wording.ts';
 import { ComparedCharts, ComparedMemory, viewOf } from './comparison/compared-charts.tsx';
-import { ChangedFigures, OtherFigures } from './comparison/compared-figures.tsx';
+import { ComparedFigures } from './comparison/compared-figures.tsx';
 import { Badge } from './parts/badge.tsx';
 import { Card } from './parts/card.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
@@ -24,11 +21,9 @@ import { mount } from './parts/mount.tsx';
 import { Shell } from './parts/shell.tsx';
 import { type Columns, Table } from './parts/table.tsx';
 
-function Page({ comparison, links, runs }: ComparisonPageData): JSX.Element {
-  const { kind, a, b, setup, failures, figures } = comparison;
+function Page({ comparison, links, index, runs }: ComparisonPageData): JSX.Element {
+  const { kind, a, b, setup, failures } = comparison;
   const view = useMemo(() => viewOf(runs ?? []), [runs]);
-  const others = figures.filter((figure) => !hasChanged(figure));
-  const [suspect] = others.filter(isUndecided).filter(looksWorse).sort(byWorsening);
   const failed = [b, a].find(({ verdict }) => verdict !== 'valid');
   const sides = [a, b].map(({ title, verdict, folder }, at) => (
     <li>
@@ -40,30 +35,31 @@ function Page({ comparison, links, runs }: ComparisonPageData): JSX.Element {
     <div class="sides">
       <Card id="failures" title="Failures">
         {failures.length === 0 && <p>Neither has one.</p>}
+        {describeScenarioChanges(comparison).map((change) => (
+          <p>Scenario {change}</p>
+        ))}
         {failures.map((failure) => failureOf(failure, comparison))}
         {failed && <CopyableCommand command={formatCommand('report', [failed.folder])} />}
       </Card>
       <Card id="setup" title="What differs in the set-up">
-        {setup.length === 0 ? <p>Nothing.</p> : <Table columns={SETUP_COLUMNS} rows={setup} />}
+        {setup.length === 0 ? (
+          <p>Nothing.</p>
+        ) : (
+          <Table class="stack labelled" columns={SETUP_COLUMNS} rows={setup} />
+        )}
       </Card>
     </div>,
-    <ChangedFigures {...comparison} />,
+    <ComparedFigures {...comparison} />,
     runs && <ComparedMemory runs={runs} view={view} />,
-    others.length > 0 && (
-      <p id="other-figures" class="footnote">
-        <a href="#figures">{asSentence(describeOthers(others))}</a>
-        {suspect && `. Perhaps worse: ${describeFigure(suspect)}.`}
-      </p>
-    ),
   ];
   return (
     <Shell
       trail={[`comparison of two ${kind}s`]}
-      headline={`From A to B: ${headlineOf(comparison)}`}
+      headline={`From A to B: ${describeComparison(comparison)}`}
+      parents={[['all results', index]]}
       context={<ul id="sides">{sides}</ul>}
       tabs={[
         { id: 'summary', label: 'Differences', draw: differences },
-        { id: 'figures', label: 'Other figures', draw: () => <OtherFigures {...comparison} /> },
         runs !== undefined && {
           id: 'charts',
           label: 'Charts',
@@ -72,14 +68,6 @@ function Page({ comparison, links, runs }: ComparisonPageData): JSX.Element {
       ]}
     />
   );
-}
-
-/** If something differs, the figures that could not be tested are left to their own line. */
-function headlineOf(comparison: ResultComparison): string {
-  const figures = comparison.figures.filter(hasChanged);
-  const differs =
-    figures.length > 0 || comparison.failures.some(({ change }) => change !== 'remains');
-  return describeComparison(differs ? { ...comparison, figures } : comparison);
 }
 
 /** A commit is recognised by its first digits. */
@@ -109,13 +97,13 @@ const CHANGES: Readonly<Record<ComparedFailure['change'], string>> = {
 };
 
 function failureOf(failure: ComparedFailure, { kind }: ResultComparison): JSX.Element {
-  const { change, check, cause } = failure;
+  const { change, cause } = failure;
   return (
     <p class="compared-failure">
       <b class={LOOKS[change]}>
         {CHANGES[change]}: {describeFailureHarms(failure, kind)}.
       </b>{' '}
-      {asSentence(short(cause))} <span class="soft">({check})</span>
+      {asSentence(short(plainSentence(cause)))}
     </p>
   );
 }

@@ -14,6 +14,7 @@ import { mount } from './parts/mount.tsx';
 import { Remarks, ResultRows } from './parts/result-rows.tsx';
 import { RunningNote } from './parts/running-note.tsx';
 import { Shell } from './parts/shell.tsx';
+import { Situations } from './parts/situations.tsx';
 import { Terms } from './parts/terms.tsx';
 import { ResultTiles } from './parts/tiles.tsx';
 import { Scenarios } from './soak/scenarios.tsx';
@@ -25,7 +26,7 @@ function Page(soak: SoakPageData): JSX.Element {
   const { verdict, running, tested, seeds, startedAt, extent, cases } = soak;
   return (
     <Shell
-      trail={[`soak of ${soak.case}`, seeds]}
+      trail={[`soak ${soak.name}`, soak.case, seeds]}
       parents={[['all results', soak.files.find(([, link]) => link.endsWith('index.html'))?.[1]]]}
       verdict={running === undefined || verdict === 'invalid' ? verdict : 'running'}
       headline={soak.lead || headlineWithoutHarm(soak)}
@@ -42,7 +43,7 @@ function Page(soak: SoakPageData): JSX.Element {
         {
           id: 'coverage',
           label: 'Coverage',
-          sections: ['downtime'],
+          sections: ['situations', 'downtime'],
           draw: () => <Coverage {...soak} />,
         },
       ]}
@@ -52,8 +53,8 @@ function Page(soak: SoakPageData): JSX.Element {
 
 /** The strip of seeds has the counts, so the headline does not repeat them. */
 function headlineWithoutHarm({ verdict, running, cases, scenarios = [] }: SoakPageData): string {
-  if (verdict === 'invalid') return 'a check was violated';
-  if (running !== undefined) return 'no violation so far';
+  if (verdict === 'invalid') return 'a check failed';
+  if (running !== undefined) return 'no failure so far';
   const open = scenarios.find((one) => one.verdict === 'unknown');
   if (open !== undefined) return `scenario ${open.name}: ${open.cause}`;
   if (verdict === 'unknown') return 'the soak has no verdict';
@@ -64,8 +65,8 @@ function headlineWithoutHarm({ verdict, running, cases, scenarios = [] }: SoakPa
 }
 
 function Summary(soak: SoakPageData): JSX.Element {
-  const { rows, counters, running, resume, files } = soak;
-  const { tiles, remarks } = tileRows(rows, counters);
+  const { rows, running, resume, files } = soak;
+  const { tiles, remarks } = tileRows(rows);
   return (
     <>
       <SeedStrip {...soak} />
@@ -79,7 +80,7 @@ function Summary(soak: SoakPageData): JSX.Element {
           <CopyableCommand command={resume} purpose="Continue the soak" />
         </Card>
       )}
-      <Remarks rows={remarks} tabOfGaps="coverage" />
+      <Remarks rows={remarks} />
       <p class="footnote">
         {files.map(([name, link], i) => [i > 0 && ' · ', <a href={link}>{name}</a>])}
       </p>
@@ -87,13 +88,14 @@ function Summary(soak: SoakPageData): JSX.Element {
   );
 }
 
-function Coverage({ rows, totals, downtime }: SoakPageData): JSX.Element {
+function Coverage({ rows, situations, totals, downtime }: SoakPageData): JSX.Element {
   return (
     <>
-      <Card title="What the seeds tested">
+      <Card title="Totals of all seeds">
         {totals.length === 0 && <p class="soft">A seed counts once it has finished.</p>}
         <ResultRows rows={rows} />
       </Card>
+      <Situations rows={situations} />
       {downtime && (
         <Card id="downtime" title="Downtime" hint={DOWNTIME_HINT}>
           <DowntimeTable rows={downtime} />

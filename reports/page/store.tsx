@@ -14,7 +14,7 @@ import { mount } from './parts/mount.tsx';
 import { Shell } from './parts/shell.tsx';
 import { contextOf, EarlierHarm, headlineOf, LatestFailures } from './store/last-night.tsx';
 import { Nights } from './store/night-grid.tsx';
-import { Causes, Runs } from './store/saved-runs.tsx';
+import { Causes, Comparisons, Runs } from './store/saved-runs.tsx';
 import { Soaks } from './store/soaks.tsx';
 import { ChangedFigures, Trends } from './store/trends.tsx';
 
@@ -33,7 +33,9 @@ function Page(data: StorePageData): JSX.Element {
       trail={[`${counted(total, 'run')}, ${counted(soaks.length, 'soak')}`]}
       verdict={latest?.verdict}
       headline={latest ? headlineOf(latest) : 'no night has a result yet'}
-      context={latest && [earlier && <EarlierHarm {...earlier} />, contextOf(latest, grid)]}
+      context={
+        latest && [<p>{contextOf(latest, grid)}</p>, earlier && <EarlierHarm {...earlier} />]
+      }
       tabs={[
         latest !== undefined && {
           id: 'latest',
@@ -51,7 +53,7 @@ function Page(data: StorePageData): JSX.Element {
           draw: () => <Trends trends={trends} soaks={soaks} />,
         },
         soaks.length > 0 && { id: 'soaks', label: 'Soaks', draw: () => <Soaks soaks={soaks} /> },
-        { id: 'saved', label: 'Runs', draw: () => <Runs {...data} /> },
+        { id: 'saved', label: 'Runs', draw: () => [<Runs {...data} />, <Comparisons {...data} />] },
       ]}
     />
   );

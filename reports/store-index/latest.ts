@@ -1,5 +1,6 @@
 import { count } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
+import { causeKeyOf } from '../failures/cause-key.ts';
 import { describeLead } from '../failures/describe.ts';
 import { groupFailures } from '../failures/group.ts';
 import { earliestFirst, isSameNight } from '../failures/night.ts';
@@ -20,7 +21,7 @@ export interface LatestResults {
   /** The worst of their verdicts, so that a valid soak does not hide a failed run beside it. */
   readonly verdict: VerdictKind;
   readonly headline: string;
-  /** Start of the night, or of the first soak that had its worst failure; in ISO 8601. */
+  /** When its worst failure first occurred, or else the start of the night; in ISO 8601. */
   readonly since: string;
   /** The distinct failures of its soaks, the worst first. */
   readonly failures: readonly ShownFailure[];
@@ -28,7 +29,7 @@ export interface LatestResults {
   readonly earlierSoaks: number;
   /** The harms of all its results, the worst first. */
   readonly harms: readonly HarmSummary[];
-  /** `lost data in seed 7; causes: 2 new, 1 known`; empty if there is neither. */
+  /** `lost data in seed 7; 2 new failures, 1 known`; empty if there is neither. */
   readonly lead: string;
   /** By verdict, then by their worst failure, then soaks before runs. */
   readonly results: readonly Result[];
@@ -46,10 +47,21 @@ export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined
   const harms = withExamples(addHarms(results.flatMap(harmsIn)), failures);
   const lead = describeLead(harms, countNovelties(failures, earlierSoaks > 0));
   const began = new Date(Math.min(...results.map(startOf))).toISOString();
-  const since = ('seeds' in worst && failures[0]?.knownSince?.startedAt) || began;
+  const since = worst.verdict === 'valid' ? began : firstSeen(worst, runs, failures[0]);
   const { verdict } = worst;
   const headline = headlineOf(worst, results);
   return { verdict, headline, since, failures, earlierSoaks, harms, lead, results };
+}
+
+/** A soak may run for hours before a seed fails, so a saved run has the better time. */
+function firstSeen(result: Result, runs: readonly IndexedRun[], failure?: ShownFailure): string {
+  if (!('seeds' in result) || failure === undefined) return result.startedAt;
+  const { soak, startedAt } = failure.knownSince ?? { ...result, soak: result.name };
+  const keys = new Set(failure.violations.map(causeKeyOf));
+  const [first] = runs
+    .filter((run) => run.soak === soak && run.violations?.some((one) => keys.has(causeKeyOf(one))))
+    .sort(earliestFirst);
+  return first?.startedAt ?? startedAt;
 }
 
 /** Leaves out each soak that a later one of its night supersedes. They are given newest first. */

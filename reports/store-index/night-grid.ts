@@ -69,11 +69,19 @@ function changesOfTarget(cells: GridRow['cells']): number[] {
 function byNight(results: readonly Result[]): [Result, ...Result[]][] {
   const nights: [Result, ...Result[]][] = [];
   for (const result of results.toSorted((a, b) => startOf(b) - startOf(a))) {
-    const night = nights.find(([newest]) => isSameNight(newest, result));
+    const night = nights.find(
+      (own) => isSameNight(own[0], result) && !own.some((other) => areApart(other, result)),
+    );
     if (night === undefined) nights.push([result]);
     else night.push(result);
   }
   return nights;
+}
+
+/** Each soak of scenarios has its own column, so that a cell leads to one soak. Shards share one. */
+function areApart(a: Result, b: Result): boolean {
+  if (!('seeds' in a && a.scenarios && 'seeds' in b && b.scenarios)) return false;
+  return a.shard === undefined || b.shard === undefined || a.planDigest !== b.planDigest;
 }
 
 function startOf({ startedAt }: Result): number {

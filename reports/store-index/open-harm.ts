@@ -7,7 +7,7 @@ import type { HarmSummary } from '../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import { harmsIn, type LatestResults } from './latest.ts';
 import type { NightGrid } from './night-grid.ts';
-import { isCleared } from './repetition.ts';
+import { uncleared } from './repetition.ts';
 
 type Result = IndexedRun | IndexedSoak;
 
@@ -29,7 +29,9 @@ export function openHarmOf(
   const [worst] = results
     .flatMap((result, at) =>
       harmsIn(result)
-        .filter((harm) => !harm.isExpected && !isCleared(harm, result, results.slice(0, at)))
+        .flatMap(
+          (harm) => (!harm.isExpected && uncleared(harm, result, results.slice(0, at))) || [],
+        )
         .map((harm) => ({ harm, result })),
     )
     .sort((a, b) => worstHarmFirst(a.harm, b.harm));

@@ -57,15 +57,23 @@ function finishedSeeds({ scenarios, outcomes }: IndexedSoak): number[] {
   return each ?? [outcomes.reduce((sum, [, seeds]) => sum + seeds, 0)];
 }
 
-/** Whether each seed that had a harm has passed in one of the later results. */
-export function isCleared(harm: HarmSummary, result: Result, later: readonly Result[]): boolean {
+/** A harm with only the seeds that have not passed in a later result; undefined if all have. */
+export function uncleared(
+  harm: HarmSummary,
+  result: Result,
+  later: readonly Result[],
+): HarmSummary | undefined {
   const { seed, seeds = seed === undefined ? [] : [seed] } = harm;
   // A harm names only its first seeds.
   const isWhole = seeds.length >= harm.count || !('seeds' in result);
   const failed = isWhole ? seeds : [...seedsOf(result).failed];
-  return (
-    failed.length > 0 && failed.every((each) => later.some((one) => repeats(one, result, each)))
-  );
+  const open = failed.filter((each) => !later.some((one) => repeats(one, result, each)));
+  const [first] = open;
+  if (first === undefined) return failed.length === 0 ? harm : undefined;
+  if (!isWhole || open.length === seeds.length) return harm;
+  // The sentence of a harm is about its first seed.
+  const cause = first === seed ? harm.cause : '';
+  return { ...harm, cause, seed: first, seeds: open, count: open.length };
 }
 
 function repeats(later: Result, result: Result, seed: string): boolean {

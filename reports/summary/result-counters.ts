@@ -6,6 +6,7 @@ import { isSubjectOf } from '../../checker/rows/row-subject.ts';
 import { CHECKER_FAILED } from '../../rules/guard.ts';
 import type { ResultCounters } from '../model/result-counters.ts';
 import type { ReportedCheck } from '../model/run-report.ts';
+import { COMPLETE, hasEndedAtViolation } from './standing.ts';
 
 type Decided = Pick<ReportedCheck, 'name' | 'verdict' | 'cause' | 'undecided' | 'isCutShort'>;
 
@@ -13,9 +14,11 @@ export function withVerdictCounts(counters: Counters, checks: readonly Decided[]
   const open = checks
     .filter(({ verdict, isCutShort }) => verdict === 'unknown' || isCutShort)
     .map(({ name }) => ({ rule: name }));
+  const hasEndedEarly = hasEndedAtViolation(checks) || open.some(({ rule }) => rule === COMPLETE);
   const rows = RUN_CHECKS.filter(({ name }) => counters[name] !== undefined).map((check) => {
     const undecided = Number(open.some((one) => isSubjectOf(check, one)));
-    return [check.name, { runs: 1, undecided }];
+    const endedEarly = undecided > 0 && hasEndedEarly ? { endedEarly: 1 } : {};
+    return [check.name, { runs: 1, undecided, ...endedEarly }];
   });
   const failed = checks.filter((check) => exceptionOf(check) !== undefined).map(({ name }) => name);
   return {

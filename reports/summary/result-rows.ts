@@ -34,9 +34,11 @@ export function violationsByRow(runs: readonly RunWithRows[]): RowViolations {
       )
       .sort(worstFirst);
     if (worst?.harm === undefined) return [];
-    const { rule, harm, seed, isExpected, label } = worst;
+    const { rule, harm, site, seed, isExpected, label } = worst;
     const standing = { ...(isExpected && { isExpected }), ...(label && { label: label.name }) };
-    return [[check.name, { rule, harm, ...(seed && { seed }), ...standing }]];
+    return [
+      [check.name, { rule, harm, ...(site && { site }), ...(seed && { seed }), ...standing }],
+    ];
   });
   return Object.fromEntries(entries);
 }
@@ -45,8 +47,8 @@ export function violationsByRow(runs: readonly RunWithRows[]): RowViolations {
 export interface Tested {
   readonly counters: ResultCounters;
   readonly violations: RowViolations;
-  /** What to call a panic that is no violation. */
-  readonly expectedPanics?: string | undefined;
+  /** Whether it is a run in progress, of which no check has passed yet. */
+  readonly isRunning?: boolean;
 }
 
 export function rowsOfChecks(tested: Tested): ResultRow[] {
@@ -57,13 +59,13 @@ export function rowsOfChecks(tested: Tested): ResultRow[] {
 }
 
 function describe(check: RunCheck, tested: Tested): Described {
-  const { counters, violations, expectedPanics = 'panicked as expected' } = tested;
+  const { counters, violations, isRunning = false } = tested;
   const own = counters[check.name] as Counters | undefined;
   if (own === undefined) return {};
-  const { runs = 1, undecided = 0 } = counters.rows?.[check.name] ?? {};
+  const { runs = 1, undecided = 0, endedEarly = 0 } = counters.rows?.[check.name] ?? {};
   const violation = violations[check.name];
   try {
-    return check.describe(own, { violation, runs, undecided, expectedPanics });
+    return check.describe(own, { violation, runs, undecided, endedEarly, isRunning });
   } catch (error) {
     return { row: { verdict: 'unknown', lines: [`its row could not be written: ${error}`] } };
   }

@@ -1,6 +1,6 @@
 /** The start of a run's result, in every output: the worst harm, and then its cause. */
 import { groupBy } from '../../base/group-by.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import { describeLead, leadingHarms } from '../failures/describe.ts';
 import { failuresOfRun, harmsOfRun } from '../failures/of-run.ts';
 import type { RunSummary } from '../model/run-summary.ts';
@@ -22,7 +22,7 @@ export interface RunLead {
   /** The worst harms, each in words and with its sentence, unless the headline is about them. */
   readonly harms: readonly { readonly harm: string; readonly sentence: string }[];
   /** What the headline is to those harms; empty without any. */
-  readonly relation: '' | 'Probable cause' | 'First violation';
+  readonly relation: '' | 'Probable cause' | 'First sign';
 }
 
 /** The evidence begins at the first violation of the worst failure. A later one may be worse. */
@@ -31,25 +31,20 @@ export function leadOfRun({ violations = [], headline }: RunSummary): RunLead {
   const worse = leadingHarms(harmsOfRun(violations)).filter(
     ({ harm, isExpected }) => isExpected || harm !== stated?.harm,
   );
-  const harms = worse.map(({ harm, isExpected, cause }) => ({
-    harm: describeHarm(harm, isExpected),
-    sentence: cause,
-  }));
+  const harms = worse.map((one) => ({ harm: describeHarm(one), sentence: one.cause }));
   if (stated === undefined || harms.length === 0) return { harms, relation: '' };
   const isCause = failuresOfRun(violations)
     .filter((own) => own[0] === stated || (stated.isTraced && own.includes(stated)))
     .some((own) => own.some(({ cause }) => cause === worse.at(-1)?.cause));
-  return { harms, relation: isCause ? 'Probable cause' : 'First violation' };
+  return { harms, relation: isCause ? 'Probable cause' : 'First sign' };
 }
 
 /** A sentence with each harm and its rules; empty if only one rule is violated. */
 export function describeAllHarms({ violations = [] }: RunSummary): string {
   const failing = violations.filter(({ isExpected, harm }) => !isExpected && harm !== undefined);
   if (groupBy(failing, ({ rule }) => rule).size < 2) return '';
-  const harms = harmsOfRun(failing).map(
-    ({ harm, rules }) => `${describeHarm(harm)} (${listRules(rules)})`,
-  );
-  return `All violations: ${harms.join(', ')}.`;
+  const harms = harmsOfRun(failing).map((one) => `${describeHarm(one)} (${listRules(one.rules)})`);
+  return `All broken rules: ${harms.join(', ')}.`;
 }
 
 const RULES_NAMED = 4;

@@ -1,6 +1,14 @@
-/** Which situations arose in a run or in the seeds of a soak, and the row *not checked*. */
+/** Which situations arose in a run or in the seeds of a soak, and the table that says so. */
+
 import { formatFlags } from '../../base/format-command.ts';
 import type { Counters } from '../../checker/counters.ts';
+import { mechanismsIn, verdictOfMechanism } from '../../checker/quota/mechanism-counts.ts';
+import {
+  MEMORY_MECHANISMS,
+  type MechanismName,
+  type MemoryMechanism,
+} from '../../checker/quota/memory-mechanisms.ts';
+import { formatTimes } from '../../checker/quota/pressure-words.ts';
 import { declarationOf, RUN_CHECKS } from '../../checker/rows/catalogue.ts';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
 import {
@@ -8,9 +16,13 @@ import {
   SITUATION_NAMES,
   SITUATIONS,
   type SituationCounts,
-  type SituationDeclaration,
   type SituationName,
 } from '../../rules/situations.ts';
+import type { VerdictKind } from '../../rules/verdict.ts';
+import { countersOf } from '../model/result-counters.ts';
+import type { RunReport } from '../model/run-report.ts';
+import type { SituationRow } from '../model/situation-row.ts';
+import { isNotExercised } from './check-counts.ts';
 
 export interface Examined {
   readonly counters: Counters;
@@ -42,48 +54,69 @@ export function provocationAsFlags({ case: name, ...flags }: Provocation): strin
   return [name && `the case ${name}`, formatFlags(flags)].filter(Boolean).join(' with ');
 }
 
-/** The name of a situation, what it is, and the settings that make it arise. */
-function describeSituation(name: SituationName): string {
-  const { text, provoke }: SituationDeclaration = SITUATIONS[name];
-  const needs = provoke ? `, which needs ${provocationAsFlags(provoke)}` : '';
-  return `${name} (${text})${needs}`;
-}
+/** By the name of a situation that did not arise: the flags that the run lacks for it. */
+export type SituationAdvice = Readonly<Partial<Record<SituationName, string>>>;
 
-/** Further situations are only counted, and are named in the details. */
-const NAMED = 6;
-/** With so few, the row has room for the settings that provoke each. */
-const ADVISED = 2;
-
-/** Ends the row if it has further situations. A page has a link in its place. */
-export const IN_THE_REPORT = ' in the report';
-
-/** @param limits what the target cannot show, in words */
-export function notCheckedRow(
+/** The situations that a row has counted, and those that never arose. What arose comes first. */
+export function situationRows(
   examined: Examined,
-  limits: readonly (string | undefined)[] = [],
-): ResultRow {
-  const counts = countSituations(examined);
-  const missing = SITUATION_NAMES.filter((name) => counts[name] === 0);
-  // Counting a single one would take as much room as naming it.
-  const named = missing.length > NAMED + 1 ? missing.slice(0, NAMED) : missing;
-  const others = missing.length - named.length;
-  const listed = missing.length <= ADVISED ? named.map(withAdvice) : [named.join(', ')];
-  const line = [...limits, ...listed].filter(Boolean).join('; ') || 'nothing';
-  const { unexercised } = examined;
-  const details = [
-    ...missing.map((name) => describeSituation(name)),
-    ...(unexercised.length === 0
-      ? []
-      : [`checks that had nothing to examine: ${unexercised.join(', ')}`]),
-  ];
-  return {
-    name: 'not checked',
-    lines: [others === 0 ? line : `${line}, and ${others} more${IN_THE_REPORT}`],
-    ...(details.length > 0 && { details }),
-  };
+  advice: SituationAdvice = {},
+  isSimulated = true,
+): SituationRow[] {
+  const counts = countSituations({ ...examined, exercised: [] });
+  const mechanisms = new Map(mechanismsIn(countersOf(examined).memory?.mechanisms));
+  const rows = SITUATION_NAMES.flatMap((name): SituationRow | [] => {
+    const times = counts[name];
+    if (times === undefined) return [];
+    const row = { name, what: SITUATIONS[name].text, howOften: formatTimes(times), remark: '' };
+    const mechanism = mechanisms.get(name as MechanismName);
+    const verdict = mechanism && verdictOfMechanism(mechanism);
+    if (verdict === 'not visible') return { ...row, howOften: 'not visible', remark: HIDDEN };
+    if (verdict !== undefined) {
+      const { unseenOnServers }: MemoryMechanism = MEMORY_MECHANISMS[name as MechanismName];
+      const isPartial = verdict === 'valid' && !isSimulated && unseenOnServers !== undefined;
+      const remark = isPartial ? `real servers do not show ${unseenOnServers}` : '';
+      return { ...row, ...(times === 0 && { howOften: NEVER }), verdict, remark };
+    }
+    return times > 0 ? row : { ...row, howOften: NEVER, remark: advice[name] ?? '' };
+  });
+  return rows.toSorted((a, b) => Number(isUntested(a)) - Number(isUntested(b)));
 }
 
-function withAdvice(name: SituationName): string {
-  const { provoke }: SituationDeclaration = SITUATIONS[name];
-  return provoke ? `${name} (needs ${provocationAsFlags(provoke)})` : name;
+const NEVER = 'never';
+const HIDDEN = 'it shows only in a ledger on servers that Wavetank has started';
+
+function isUntested({ howOften, verdict }: SituationRow): boolean {
+  return howOften === NEVER && verdict === undefined;
+}
+
+export const HELD: Readonly<Record<VerdictKind, string>> = {
+  valid: 'held',
+  invalid: 'did not hold',
+  unknown: 'not decided',
+};
+
+/** The table as a row, which the terminal shows only with `--verbose`. */
+export function testedRow(rows: readonly SituationRow[]): ResultRow {
+  const details = rows.map(({ what, howOften, verdict, remark }) => {
+    const facts = [howOften, verdict && HELD[verdict], remark].filter(Boolean);
+    return `${what}: ${facts.join('; ')}`;
+  });
+  return { name: 'tested', lines: [], details };
+}
+
+/** The table of a run. */
+export function situationsOfRun({
+  summary,
+  checks,
+  remarks,
+  running,
+}: Pick<RunReport, 'summary' | 'checks' | 'remarks' | 'running'>): SituationRow[] {
+  if (running || summary.counters.rows === undefined) return [];
+  const unexercised = checks.filter((check) => isNotExercised(check) && !check.isCutShort);
+  return situationRows(
+    { counters: summary.counters, unexercised: unexercised.map(({ name }) => name) },
+    remarks?.advice,
+    summary.servers === undefined,
+  );
 }

@@ -1,6 +1,6 @@
 /** The result of a run, also of one in progress. The page and the terminal open with it. */
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { NextCommand, RunReport } from '../model/run-report.ts';
+import type { NextCommand, ReportedCheck, RunReport } from '../model/run-report.ts';
 import { asSentence } from '../wording/wording.ts';
 
 type ReportWithChecks = Pick<RunReport, 'summary' | 'running' | 'headline' | 'checks'>;
@@ -15,7 +15,7 @@ export interface Standing {
 }
 
 /** The rows of the result say what was shown. */
-export const NO_VIOLATION = 'no check was violated';
+export const NO_VIOLATION = 'no check failed';
 
 /** The purpose of the command with which a ledger goes on after a kill or Ctrl-C. */
 export const FROM_REACHED_AGE = 'Continue from the age that the ledger had reached';
@@ -23,13 +23,13 @@ export const FROM_REACHED_AGE = 'Continue from the age that the ledger had reach
 export function standingOf(report: ReportWithChecks): Standing {
   const { summary, running, headline } = report;
   if (running !== undefined && summary.verdict !== 'invalid') {
-    return { verdict: 'running', sentence: 'no violation so far', isFinding: false };
+    return { verdict: 'running', sentence: 'no failure so far', isFinding: false };
   }
   if (hasPassedUntilItsEnd(report)) {
     return { verdict: summary.verdict, sentence: summary.cause, isFinding: false };
   }
   if (summary.verdict === 'valid') {
-    const accepted = summary.base ? 'no finding fails the run' : 'every violation was expected';
+    const accepted = summary.base ? 'no finding fails the run' : 'every failure was expected';
     const hasExpected = report.checks.some(({ expected }) => expected);
     const sentence = hasExpected ? accepted : NO_VIOLATION;
     return { verdict: 'valid', sentence, isFinding: false };
@@ -47,7 +47,9 @@ function hasPassedUntilItsEnd({ summary, checks }: ReportWithChecks): boolean {
 }
 
 /** A violated invariant ends its run, unless it is expected. */
-export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
+export function hasEndedAtViolation(
+  checks: readonly Pick<ReportedCheck, 'name' | 'verdict'>[],
+): boolean {
   return checks.some(({ name, verdict }) => name === 'cluster.invariants' && verdict === 'invalid');
 }
 

@@ -5,10 +5,12 @@ import {
   describeComparison,
   describeFailureHarms,
   describeMatched,
-  describeOthers,
+  describeScenarioChanges,
   describeVerifications,
   formatFigure,
   hasChanged,
+  isUndecided,
+  testedValues,
 } from '../comparison/comparison-words.ts';
 import { plainSentence } from '../failures/tell.ts';
 import type { ComparedFailure, ComparedFigure, ResultComparison } from '../model/comparison.ts';
@@ -21,7 +23,6 @@ import { rowLines } from './row-lines.ts';
 /** The page and `--verbose` have all. */
 const FAILURES_SHOWN = 5;
 const CAUSE_CHARS = 120;
-const UNCHANGED_SHOWN = 6;
 const NAME_COLUMNS_MIN = 20;
 const GAP = '  ';
 
@@ -36,6 +37,7 @@ export function renderComparisonText(comparison: ResultComparison, options: Text
   const rows = [
     ...sides,
     { name: 'set-up', lines: differences.length === 0 ? ['the same'] : differences },
+    { name: 'scenarios', lines: describeScenarioChanges(comparison) },
     { name: 'failures', lines: failureLines(comparison, options) },
     { name: 'memory', lines: verification ? describeVerifications(verification) : [] },
   ];
@@ -66,13 +68,11 @@ function failureLines({ failures, kind }: ResultComparison, { verbose }: TextOpt
 }
 
 function figureLines(figures: readonly ComparedFigure[], options: TextOptions): string[] {
-  // Figures without enough samples are one line. The first line names the one that looks worst.
-  const unchanged = figures.filter(({ result }) => result === 'no clear difference');
-  const others = unchanged.slice(0, UNCHANGED_SHOWN);
-  const shown = options.verbose ? figures : [...figures.filter(hasChanged), ...others];
-  if (shown.length === 0) return figures.length === 0 ? [] : [describeOthers(figures, 'figures')];
+  const shown = options.verbose ? figures : figures.filter((figure) => !isUndecided(figure));
+  if (shown.length === 0) return [];
   const cells = shown.map((figure) => {
-    const { name, unit, a, b, result } = figure;
+    const { name, unit, result } = figure;
+    const { a, b } = testedValues(figure);
     // As in benchstat, a change that may be noise is not given as a number.
     const verdict = hasChanged(figure) ? `${describeChange(figure)} ${result}`.trim() : result;
     const subset = figure.matched ? ` (${describeMatched(figure)})` : '';
@@ -84,11 +84,9 @@ function figureLines(figures: readonly ComparedFigure[], options: TextOptions): 
   // A long name continues on further lines, so that the table fits the terminal.
   const room = (options.columns ?? Number.POSITIVE_INFINITY) - widthOf(1) - widthOf(2) - widthOf(3);
   const nameWidth = Math.min(widthOf(0), Math.max(NAME_COLUMNS_MIN, room - 3 * GAP.length));
-  const lines = table.flatMap(([name, a, b, verdict]) => {
+  return table.flatMap(([name, a, b, verdict]) => {
     const [first = '', ...rest] = fill(name.split(' '), nameWidth, GAP);
     const row = [first.padEnd(nameWidth), a.padStart(widthOf(1)), b.padStart(widthOf(2)), verdict];
     return [row.join(GAP).trimEnd(), ...rest];
   });
-  const hidden = figures.filter((figure) => !shown.includes(figure));
-  return hidden.length === 0 ? lines : [...lines, describeOthers(hidden)];
 }

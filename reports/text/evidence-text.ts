@@ -51,7 +51,7 @@ export function evidenceLines(evidence: Evidence): string[] {
   const { transactions = [], wait = [] } = evidence;
   const groups: [label: string, lines: readonly string[]][] = [
     ['finding', [locationOf(evidence)]],
-    ['sub-rule', subRule === undefined ? [] : [subRule]],
+    ['rule', subRule === undefined ? [] : [subRule]],
     ['expected', [expected]],
     ['observed', [observed]],
     ['note', note === undefined ? [] : [note]],

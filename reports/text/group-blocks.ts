@@ -1,5 +1,5 @@
 /** The failures of a soak or a night, as blocks of a result. */
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import { describeSeeds } from '../failures/describe.ts';
 import { describeNovelty } from '../failures/novelty.ts';
 import { tellGroup } from '../failures/tell.ts';
@@ -11,11 +11,11 @@ import type { FailureBlock } from './layout.ts';
 export function blockOfGroup(group: FailureGroup, earlierSoaks: number | undefined): FailureBlock {
   const { verdict, outcome, knownSince, harms } = group;
   const [worst] = harms;
-  const what = worst ? describeHarm(worst.harm, worst.isExpected) : outcome;
+  const what = worst ? describeHarm(worst) : outcome;
   const seeds = worst?.seed
     ? describeSeeds(worst.seeds ?? [worst.seed], worst.count)
     : describeSeeds(group.seeds, group.count);
-  const place = joined([group.scenarios?.join(', '), seeds], ', ');
+  const place = joined([seeds, group.scenarios && `in ${group.scenarios.join(', ')}`], ', ');
   const title = joined([what, describeNovelty(knownSince, earlierSoaks)], ', ');
   return { ...tellGroup(group), verdict, title, place };
 }

@@ -1,12 +1,13 @@
-import { count } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
+import { stateBreaches } from '../../checker/figures/state.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
+import { countersOf } from '../model/result-counters.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { framed } from '../terminal/framed.ts';
 import { joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
 import { proseWidth, wrap, wrapCommand } from '../terminal/wrap.ts';
-import { describePeakMemory, nameOfAction } from '../wording/memory-words.ts';
-import { actionCounts, describePanics } from '../wording/panics.ts';
+import { describePeakMemory } from '../wording/memory-words.ts';
+import { describePanics } from '../wording/panics.ts';
 import {
   costOf,
   formatLineRun,
@@ -22,10 +23,7 @@ const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
   cause: ({ cause }) => cause,
   verifications: ({ verifications }) => describeVerifications(verifications),
   'peak memory': describePeakMemory,
-  actions: (summary) =>
-    actionCounts(summary)
-      .map(([name, times]) => `${nameOfAction(name)} ${count(times)}`)
-      .join(', '),
+  memory: (summary) => stateBreaches(countersOf(summary)),
   cost: costOf,
 };
 

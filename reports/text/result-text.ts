@@ -1,6 +1,5 @@
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
-import type { ScriptCounts } from '../../checker/contract/script-counts.ts';
 import { bisectCommands } from '../bug-report/bisect-commands.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
@@ -11,8 +10,10 @@ import {
 import { harmsOfRun } from '../failures/of-run.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { rowsOfRun } from '../summary/run-rows.ts';
+import { areScriptsNamed } from '../summary/run-subjects.ts';
 import { describeAllHarms, titleOfRun } from '../summary/run-title.ts';
 import { warningsOf } from '../summary/run-warnings.ts';
+import { situationsOfRun, testedRow } from '../summary/situations.ts';
 import {
   earlyEndOf,
   FROM_REACHED_AGE,
@@ -28,6 +29,9 @@ import { seededDefects, signed, violatedOrNot } from '../wording/wording.ts';
 import { acceptedDamage, commandLines, FAILURES_NAMED, failureLines, sections } from './layout.ts';
 import { rowLines } from './row-lines.ts';
 import { blocksOfRun } from './run-blocks.ts';
+
+/** A valid result gives up its empty lines to stay within this many. */
+const VALID_LINES = 12;
 
 /**
  * The result of a run in the layout of `layout.ts`. With `verbose` it has the violated rules and
@@ -58,15 +62,19 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     seededDefects(summary),
     ...warningsOf(summary).map((text) => `warning: ${text}`),
   ];
-  const time = { name: 'time', lines: [lengthOfRun(summary).withWallTime] };
-  return sections(
+  const time = { name: 'time', lines: [lengthOfRun(report, verdict === 'invalid')] };
+  const rows = rowLines([...rowsOfRun(report), testedRow(situationsOfRun(report)), time], options);
+  const closing = closingLines(report, options, blocks[0]?.command);
+  const text = sections(
     head,
     ...failureLines(shown, options),
     notes.map((line) => line && prose(line)),
     findingsLines(summary.findings, options.verbose).map((line) => fitted(options, line)),
-    rowLines([...rowsOfRun(report), time], options),
-    closingLines(report, options, blocks[0]?.command),
+    // After a valid run only the report follows, which needs no paragraph of its own.
+    ...(verdict === 'valid' ? [[...rows, ...closing]] : [rows, closing]),
   );
+  const isTooLong = verdict === 'valid' && text.trimEnd().split('\n').length > VALID_LINES;
+  return isTooLong && !options.verbose ? text.replaceAll('\n\n', '\n') : text;
 }
 
 /** @param shown the command that the worst failure has shown */
@@ -79,7 +87,7 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
     ...(failsOnlyForKnownDefects(summary)
       ? [prose(EXPECT_KNOWN_DEFECTS)]
       : offerLines(summary, options)),
-    ...gapsOf(report).map((text) => prose(`not checked: ${text}`)),
+    ...gapsOf(report, options).map((text) => prose(`not checked: ${text}`)),
     Boolean(summary.findings?.length) &&
       !running &&
       findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),
@@ -107,13 +115,14 @@ function bisectLines({ contract }: RunReport): string[] {
 }
 
 /** A short search passes without having met most operators. Other cases do not aim to meet them. */
-function gapsOf({ summary, contract }: RunReport): readonly string[] {
+function gapsOf({ summary, contract }: RunReport, { verbose }: TextOptions): readonly string[] {
   const { notExamined = [], unreachedOperators = [] } = contract ?? {};
-  if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
+  if (summary.case !== 'memory') return verbose ? notExamined : [];
+  if (unreachedOperators.length === 0) return notExamined;
   // The plans of a script's statements are not read.
-  const { scripts } = (summary.counters ?? {}) as { readonly scripts?: ScriptCounts };
-  if (scripts?.named) return notExamined;
-  const whose = scripts ? ' of the search' : '';
+  const areNamed = areScriptsNamed(summary);
+  if (areNamed) return notExamined;
+  const whose = areNamed === undefined ? '' : ' of the search';
   return [
     ...notExamined,
     `operators that were in no plan${whose}: ${unreachedOperators.join(', ')}`,
@@ -126,7 +135,8 @@ function violatedLine({ summary, headline }: RunReport): string {
   return name && `${violatedOrNot(summary.verdict)}: ${name}.`;
 }
 
-/** A failure is shrunk next, unless it is known. The report lists the other commands. */
+/** A failure is shrunk next, unless it is known, and a valid run needs nothing.
+ * The report lists the other commands. */
 function nextCommand(report: RunReport): readonly NextCommand[] {
   if (isKnownIssue(report)) {
     const { withFixed: purpose, comparison: command } = KNOWN_ISSUE;
@@ -134,8 +144,7 @@ function nextCommand(report: RunReport): readonly NextCommand[] {
   }
   const rest = report.commands.find(({ purpose }) => purpose === FROM_REACHED_AGE);
   if (rest !== undefined && report.summary.verdict !== 'invalid') return [rest];
-  const onOld = report.commands.find(({ purpose }) => purpose === KNOWN_ISSUE.onItsVersion);
-  if (onOld !== undefined) return [onOld];
+  if (report.summary.verdict === 'valid') return [];
   const shrink = report.commands.find(({ command }) => command.startsWith(formatCommand('shrink')));
   return shrink === undefined ? report.commands.slice(0, 1) : [shrink];
 }

@@ -5,7 +5,8 @@ import { signed } from '../wording/wording.ts';
 
 /** The width of a result, also in a file or a pipe. */
 export const RESULT_COLUMNS = 80;
-const NAME_COLUMNS = 'not checked  '.length;
+const USUAL_NAME = 'recovery'.length;
+const GAP = 2;
 
 /** The lines of a row, the first with the sign of its verdict. */
 export function linesOfRow(row: ResultRow, withDetails = true): string[] {
@@ -17,17 +18,33 @@ export function linesOfRow(row: ResultRow, withDetails = true): string[] {
 /** Aligns the rows of a result. Only `verbose` shows their details. */
 export function rowLines(rows: readonly ResultRow[], options: TextOptions): string[] {
   const { columns = RESULT_COLUMNS, verbose = false } = options;
-  const width = Math.min(columns, RESULT_COLUMNS) - NAME_COLUMNS;
-  return rows.flatMap((row) =>
+  const shown = rows.filter((row) => linesOfRow(row, verbose).length > 0);
+  const names = Math.max(USUAL_NAME, ...shown.map(({ name }) => name.length)) + GAP;
+  const width = Math.min(columns, RESULT_COLUMNS) - names;
+  return shown.flatMap((row) =>
     linesOfRow(row, verbose)
-      .flatMap((line) => fill(phrasesOf(oneLine(line), width), width, ''))
-      .map((line, at) => `${(at === 0 ? row.name : '').padEnd(NAME_COLUMNS - 1)} ${line}`),
+      .flatMap((line) => wrapped(oneLine(line), width))
+      .map((line, at) => (at === 0 ? row.name : '').padEnd(names) + line),
   );
+}
+
+/** Lines that end with a clause read best, but are not worth a further line. */
+function wrapped(text: string, width: number): string[] {
+  const [byPhrases, byWords] = [
+    fill(phrasesOf(text, width), width, ''),
+    fill(wordsOf(text), width, ''),
+  ];
+  return byPhrases.length <= byWords.length ? byPhrases : byWords;
+}
+
+/** A number keeps the word that follows it. */
+function wordsOf(text: string): string[] {
+  return text.split(/(?<!(?:^| )\d[\d.,]*(?<=\d)) /);
 }
 
 /** A line ends after a clause or else a phrase where it can, so that a number keeps its words. */
 function phrasesOf(text: string, width: number): string[] {
-  return [/(?<=;) /, /(?<=,) /, / /].reduce(
+  return [/(?<=[;:.]) /, /(?<=,) /, / /].reduce(
     (parts, gap) => parts.flatMap((part) => (part.length > width ? part.split(gap) : part)),
     [text],
   );

@@ -1,6 +1,6 @@
 /** The failures of a run, as blocks of its result. */
 import { clockMs } from '../../base/virtual-time.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import type { Violation, ViolationGroup } from '../../rules/violation.ts';
 import { withSides } from '../drawing/bridges.ts';
 import { numberedFailures } from '../failures/of-run.ts';
@@ -44,10 +44,11 @@ function leadingBlock(report: RunReport, failure: ViolationGroup | undefined): F
 }
 
 function blockOf(
-  worst: Pick<Violation, 'harm' | 'cause' | 'affected' | 'atUs'>,
+  worst: Pick<Violation, 'cause'> & Partial<Violation>,
   closest: string,
 ): FailureBlock {
-  const title = worst.harm ? describeHarm(worst.harm) : 'a violation';
+  const { harm, rule = '', site } = worst;
+  const title = harm ? describeHarm({ harm, rule, site }) : 'a failure';
   const place = worst.atUs === undefined ? '' : `at ${clockMs(worst.atUs)}`;
   return { ...tell(worst, closest), verdict: 'invalid', title, place };
 }

@@ -1,8 +1,8 @@
 /** The scenarios of a soak as a table for the terminal. */
 import type { ScenarioResult } from '../model/scenario-result.ts';
 import { joined, painted, type TextOptions } from '../terminal/terminal.ts';
-import { wrap } from '../terminal/wrap.ts';
-import { type ScenarioRow, scenarioRows } from '../wording/scenario-rows.ts';
+import { fill, wrap } from '../terminal/wrap.ts';
+import { BREACHES, type ScenarioRow, scenarioRows } from '../wording/scenario-rows.ts';
 import { VERDICT_SIGN } from '../wording/wording.ts';
 
 const USUAL_COLUMNS = 80;
@@ -15,18 +15,22 @@ export function scenarioTable(scenarios: readonly ScenarioResult[], options: Tex
     scenarioRows([scenario], ({ verdict }) => verbose || verdict !== 'valid'),
   );
   const rows = groups.flat();
-  const heading = { name: 'scenario', seeds: 'seeds', operations: 'operations' };
+  const heading = { name: 'scenario', seeds: 'seeds' };
   const widthOf = (cell: keyof typeof heading): number =>
     Math.max(
       ...[heading, ...rows.filter((row) => !row.isCombination)].map((row) => row[cell].length),
     );
-  const [names, seeds, operations] = [widthOf('name'), widthOf('seeds'), widthOf('operations')];
+  const [names, seeds] = [widthOf('name'), widthOf('seeds')];
   const below = (text: string): string =>
     wrap(text, columns - INDENT.length).replace(/^ */gm, INDENT);
   const lineOf = (sign: string, row: typeof heading, last: string): string => {
-    const cells = `${row.name.padEnd(names)}  ${row.seeds.padStart(seeds)}  ${row.operations.padStart(operations)}`;
-    const fits = `  ${cells}  ${last}`.length <= columns;
-    return fits ? `${sign} ${cells}  ${last}` : `${sign} ${cells}\n${below(last)}`;
+    const cells = `${row.name.padEnd(names)}  ${row.seeds.padStart(seeds)}`;
+    const indent = ' '.repeat(`  ${cells}  `.length);
+    const lines = fill(last.split(/(?<=[:,]) /), columns - indent.length, '');
+    const fits = 2 * indent.length <= columns;
+    return fits
+      ? `${sign} ${cells}  ${lines.join(`\n${indent}`)}`
+      : `${sign} ${cells}\n${below(last)}`;
   };
   const linesOf = (row: ScenarioRow): string | string[] => {
     const { verdict, name, breaches, problem, verification, peak } = row;
@@ -45,7 +49,7 @@ export function scenarioTable(scenarios: readonly ScenarioResult[], options: Tex
     if (table === undefined) return group.flatMap(linesOf);
     return [...group.slice(0, 1).flatMap(linesOf), ...table.map((line) => INDENT + line)];
   });
-  return [lineOf(' ', heading, 'quota breaches'), ...lines].join('\n');
+  return [lineOf(' ', heading, BREACHES), ...lines].join('\n');
 }
 
 /**

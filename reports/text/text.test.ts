@@ -13,14 +13,15 @@ describe('the report on a terminal', () => {
     expect(text).toMatchInlineSnapshot(`
       "✗ invalid: ledger on simulated TiDB v8.5.0, seed 18446744073709551557
 
-      1) a violation                                                    at 0:37:12.123
+      1) a failure                                                      at 0:37:12.123
          The balances of all accounts sum to 97 instead of 0: posting #41234 credited
          account 17 but did not debit account 4.
-         faults   No fault was active; the last, kill tidb-1, had ended 7.1 s earlier,
-                  and the next, kill tikv-3, began 1 min 23 s later.
+         faults   No fault was active; the last, kill of tidb-1, had ended 7.1 s
+                  earlier, and the next, kill of tikv-3, began 1 min 23 s later.
          repeat   npx wavetank replay 'store/ledger/20261121T070000-7'
 
-      time         1:00:00 of virtual time in 3.2 s
+      time      setup until 0:00:20, 57 min 40 s of load, recovery until 1:00:00,
+                simulated in 3.2 s
 
       report: store/ledger/20261121T070000-7/report.html
       "
@@ -55,9 +56,9 @@ describe('the report on a terminal', () => {
   it('calls a run that is in progress running, and not unknown', () => {
     const report = { ...sampleReport({ verdict: 'unknown' }), running: { updatedAt: '' } };
     expect(renderText(report, plain)).toMatch(
-      /^… running: .*\nno violation so far\n\ntime .*\n\nreport: .*\n$/,
+      /^… running: .*\nno failure so far\n\ntime .*\n\nreport: .*\n$/,
     );
-    expect(renderText(report, verbose)).not.toContain('unknown');
+    expect(renderText(report, verbose)).not.toMatch(/unknown(?! outcome)/);
   });
 
   it('says why a run ended early, once', () => {
@@ -104,14 +105,14 @@ describe('with --verbose it', () => {
 
   it('counts operations and faults', () => {
     const text = renderText(sampleReport({ verdict: 'valid' }), verbose);
-    expect(text).toContain('642,113 ok, 1,841 fail, 312 info');
+    expect(text).toContain('642,113 succeeded, 1,841 failed, and 312 had an unknown outcome');
     expect(text).toContain('16 took effect, 16 healed');
-    expect(text).toContain('1:00:00 simulated in 3.2 s (1,119×)');
+    expect(text).toContain('3.2 s (1,119×)');
   });
 
   it('says how much slower than the clock a run was', () => {
     const { summary, ...rest } = sampleReport({ verdict: 'valid' });
     const slow = { ...summary, simulatedSeconds: 41, wallSeconds: 243 };
-    expect(renderText({ ...rest, summary: slow }, verbose)).toContain('in 4 min 03 s (0.2×)');
+    expect(renderText({ ...rest, summary: slow }, verbose)).toContain('4 min 03 s (0.2×)');
   });
 });

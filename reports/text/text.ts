@@ -6,15 +6,15 @@ import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { checkCounts } from '../summary/check-counts.ts';
 import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/terminal.ts';
-import { describeLargest, nameOfAction } from '../wording/memory-words.ts';
-import { actionCounts } from '../wording/panics.ts';
+import { describeLargest } from '../wording/memory-words.ts';
 import { clusterFacts } from '../wording/real-cluster.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../wording/recovery.ts';
 import { describeLastNew } from '../wording/search-progress.ts';
-import { lengthOfRun, wordingOf } from '../wording/target-wording.ts';
+import { wordingOf } from '../wording/target-wording.ts';
 import {
   bytes,
   type CheckLine,
+  describeOperations,
   failedLines,
   nameOfLine,
   VERDICT_SIGN,
@@ -47,22 +47,25 @@ function detailsOf(report: RunReport, options: TextOptions): string {
   const isApplication = report.headline?.evidence?.component === 'application';
   const statements =
     isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';
-  const { verdict, cause } = report.summary;
-  const shown = joined([
-    verdict === 'valid' && report.summary.counters.rows && oneLine(cause),
-    describeLastNew(report.contract?.matrix),
-  ]);
-  return joined([counters(report), shown, joined(failed), evidence, statements], '\n\n');
+  return joined(
+    [
+      counters(report),
+      describeLastNew(report.contract?.matrix),
+      joined(failed),
+      evidence,
+      statements,
+    ],
+    '\n\n',
+  );
 }
 
 function counters(report: RunReport): string {
   const { summary } = report;
-  const { ok, fail, info } = summary.operations;
   const rows: [string, string][] = [
     ['run', `${summary.case}, ${summary.profile}, scale ${summary.scale}, ${summary.preset}`],
     ['seed', wordingOf(summary).seed(summary)],
-    ['time', lengthOfRun(summary).verbose],
-    ['operations', `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`],
+    ...wordingOf(summary).times(summary),
+    ['operations', describeOperations(summary)],
     ...verificationRows(summary),
     ['faults', faults(report.faults.filter(countsAsFault))],
     ...pointRows(report),
@@ -124,9 +127,5 @@ function memory(summary: RunSummary): string {
   const { memory: used, peakMemoryBytes } = summary;
   const harness = `harness ${bytes(peakMemoryBytes)}`;
   if (used === undefined || used.quota === 0) return harness;
-  const actions = actionCounts(summary).map(
-    ([name, times]) => `${nameOfAction(name)} ${count(times)}`,
-  );
-  const tracked = `one statement used ${describeLargest(used)}`;
-  return [tracked, ...actions, harness].join(', ');
+  return `one statement used ${describeLargest(summary)}; ${harness}`;
 }

@@ -9,8 +9,8 @@ export const WAVETANK_DEFECT =
 
 /** It must not seem that the entries would also accept what is never offered, such as lost data. */
 export function howToAccept({ unexpected = [], acceptable = [] }: FailureAdvice): string {
-  const what = acceptable.length < unexpected.length ? 'the lesser failures' : 'it';
-  return `To accept ${what}, append these lines to the configuration`;
+  const what = acceptable.length < unexpected.length ? 'the lesser failures' : 'this failure';
+  return `To let runs pass despite ${what}, append these lines to your configuration (harness.config.yaml)`;
 }
 
 /** A YAML key with its list. The lines must be neither wrapped nor indented. */

@@ -5,5 +5,5 @@ test('a scheduler is shown by its name, and a time with its sign and unit', () =
   expect(describeFault('scheduler', { scheduler: 'random-merge-scheduler' })).toBe(
     'random-merge-scheduler',
   );
-  expect(describeFault('skew', { offsetUs: -145_000 })).toBe('skew offset=-145 ms');
+  expect(describeFault('skew', { offsetUs: -145_000 })).toBe('clock skew offset=-145 ms');
 });

@@ -1,9 +1,10 @@
 /** The terms that a reader who knows databases, but not Wavetank, cannot be expected to know. */
-import { FAULT_KINDS } from '../../nemesis/faults/fault-kinds.ts';
 
 type Entry = readonly [term: string, meaning: string, usage?: RegExp];
 
 const GLOSSARY: readonly Entry[] = [
+  ['scale', 'at 1/64, the simulation has 64 times fewer rows and bytes', /\bscale (?:1\/|model)/],
+  ['downtime', 'how long a client waited to be served after a fault'],
   ['verification', 'the query that sums all balances of the ledger; the sum must be 0'],
   ['quota breach', 'a statement exceeded its memory limit, and must spill or be cancelled'],
   [
@@ -15,9 +16,6 @@ const GLOSSARY: readonly Entry[] = [
   ['delegate', "the log's word for an exhausted rate limit, which calls the next action"],
   ['nemesis', 'a generator of faults', /\bnemes[ie]s/i],
   ['fault point', 'a rare but legal behaviour inside the simulated code, turned on for a time'],
-  ['clog', FAULT_KINDS.clog.summary],
-  ['skew', FAULT_KINDS.skew.summary, /(?<!write |read )\bskew\b/i],
-  ['strobe', FAULT_KINDS.strobe.summary],
   ['safety', 'the phase with faults; operations may fail, but none may be wrong', /^safety$/m],
   ['liveness', 'the phase after the faults, in which every client must succeed', /^liveness$/m],
   ['seeded defect', 'a deliberate bug in the simulated cluster, turned on with --bug'],

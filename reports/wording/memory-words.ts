@@ -1,8 +1,8 @@
+import { count } from '../../base/counted.ts';
 import { formatBytes, formatRoughBytes } from '../../base/full-size.ts';
 import { scaleIn } from '../../checker/rows/size.ts';
 import { countersOf } from '../model/result-counters.ts';
 import type { RunSummary } from '../model/run-summary.ts';
-import { bytes } from './wording.ts';
 
 /** At its last token, TiDB's rate limit "delegates" the breach to the next action. */
 export function nameOfAction(action: string): string {
@@ -20,10 +20,13 @@ export function describePeakMemory(summary: RunSummary): string {
 }
 
 /** The statement may have had its own quota or none, so it need not have exceeded one. */
-export function describeLargest(memory: {
-  readonly peakTracked: number;
-  readonly quota: number;
-}): string {
-  const quotas = `the default quota is ${bytes(memory.quota)}, but a session may set another`;
-  return `up to ${bytes(memory.peakTracked)} (${quotas})`;
+export function describeLargest(summary: RunSummary): string {
+  return `up to ${describePeakMemory(summary)}; a session may set another quota`;
+}
+
+/** Evidence has the sizes that the simulated servers saw. Empty for a run at full size. */
+export function describeScale(summary: RunSummary): string {
+  const scale = scaleIn(countersOf(summary).size);
+  if (scale === 1) return '';
+  return `These sizes are at scale 1/${scale}: in production, each is ${count(scale)} times as large.`;
 }

@@ -1,27 +1,19 @@
 /** Session panics, as every output names and counts them. */
 
-import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatCommand } from '../../base/format-command.ts';
-import { sessionPanicsIn } from '../../checker/quota/pressure-counts.ts';
-import type { MemoryCounters } from '../../checker/rows/memory.ts';
+import { figureOf, stateEach } from '../../checker/figures/state.ts';
 import type { WorstStatement } from '../model/memory-report.ts';
+import { countersOf } from '../model/result-counters.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 
 /** The name that a report gives to a `cancel` action that ended in a session panic. */
 export const PANIC = 'panic';
 
-export function memoryCountersOf({
-  counters,
-}: Pick<RunSummary, 'counters'>): MemoryCounters | undefined {
-  return (counters as { memory?: MemoryCounters } | undefined)?.memory;
-}
-
 /** `131 session panics`; empty if there was none. */
 export function describePanics(summary: RunSummary): string {
-  const panics = sessionPanicsIn(memoryCountersOf(summary));
-  return panics === 0 ? '' : counted(panics, 'session panic');
+  return stateEach(['panics'], countersOf(summary)).join();
 }
 
 /** Whether the check has accepted the panics of a run, which may have failed for another reason. */
@@ -29,20 +21,6 @@ export function arePanicsExpected({ verdict, checks }: RunSummary): boolean {
   if (verdict === 'valid') return true;
   const check = checks.find(({ name }) => name === 'quota.no-panic');
   return check?.verdict === 'valid' || (check?.verdict === 'unknown' && Boolean(check.skipped));
-}
-
-/**
- * Each quota action, and how often it was taken. TiDB counts a panic as a `cancel` action, once for
- * every worker that it stops. If there are panics, both are therefore counted by statement.
- */
-export function actionCounts(summary: RunSummary): [action: string, times: number][] {
-  const actions = Object.entries(summary.memory?.actions ?? {});
-  const counters = memoryCountersOf(summary);
-  const [panicked, cancelled] = [sessionPanicsIn(counters), counters?.breaches.cancelled ?? 0];
-  if (panicked === 0) return actions;
-  const milder = actions.filter(([action]) => action !== 'cancel');
-  if (cancelled > 0) milder.push(['cancel', cancelled]);
-  return [...milder, [PANIC, panicked]];
 }
 
 type ReportWithMemory = Pick<RunReport, 'summary' | 'headline' | 'memory'>;
@@ -64,7 +42,7 @@ export const KNOWN_ISSUE = {
   version: 'v5.5.0-nightly',
   onItsVersion: 'Run it on the version of issue 32624, where a cancellation is a panic',
   met: 'had the known panic of issue 32624, which is accepted',
-  withFixed: 'Compare it with a fixed version',
+  withFixed: 'Compare it with a version that does not panic',
   comparison: formatCommand('reproduce', ['32624'], { quick: true }),
 } as const;
 
@@ -91,15 +69,13 @@ export function hasMetKnownPanic({
   counters,
   violations = [],
 }: Pick<RunSummary, 'verdict' | 'violations'> & Partial<Pick<RunSummary, 'counters'>>): boolean {
-  const panicked = sessionPanicsIn(memoryCountersOf({ counters: counters ?? {} }));
+  const panicked = figureOf('panics', countersOf({ counters: counters ?? {} }));
   const hasOtherPanic = violations.some(({ rule }) => rule === 'quota.no-panic');
   return verdict === 'valid' && panicked > 0 && !hasOtherPanic;
 }
 
-/** How many unexpected panics there were, and whether they are known; empty without any. */
+/** Says that the failure is the known panic; empty if it is not. */
 export function panicLine(report: ReportWithMemory): string {
-  if (arePanicsExpected(report.summary)) return '';
-  const panics = describePanics(report.summary);
-  const issue = isKnownIssue(report) ? `This is ${KNOWN_ISSUE.name}. ${KNOWN_ISSUE.fixed}` : '';
-  return `${panics && `${panics} in this run.`} ${issue}`.trim();
+  const isKnown = !arePanicsExpected(report.summary) && isKnownIssue(report);
+  return isKnown ? `This is ${KNOWN_ISSUE.name}. ${KNOWN_ISSUE.fixed}` : '';
 }

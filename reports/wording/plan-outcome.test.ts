@@ -79,22 +79,22 @@ describe('the rows around a time', () => {
 describe('the description of the faults around a time', () => {
   it('names the active faults', () => {
     const text = faultsAround([happened(1, 'tikv-0')], 2 * MINUTE_US);
-    expect(text).toBe('Active faults: kill tikv-0 (since 0:01:00).');
+    expect(text).toBe('Active faults: kill of tikv-0 (since 0:01:00).');
   });
 
   it('names the last fault if none is active', () => {
     const faults = [happened(1, 'tikv-0'), happened(4, 'pd-0'), happened(20, 'tidb-0')];
     const text = faultsAround(faults, 7 * MINUTE_US);
-    expect(text).toContain('the last, kill pd-0, had ended 1 min 00 s earlier');
+    expect(text).toContain('the last, kill of pd-0, had ended 1 min 00 s earlier');
   });
 
   it('names a fault that ended during the transaction, or else the next one', () => {
     const faults = [happened(1, 'tikv-0'), happened(9, 'tidb-0')];
     expect(faultsAround(faults, 4 * MINUTE_US, 2 * MINUTE_US)).toBe(
-      'Active faults: kill tikv-0 (since 0:01:00).',
+      'Active faults: kill of tikv-0 (since 0:01:00).',
     );
     expect(faultsAround(faults, 8 * MINUTE_US, 7 * MINUTE_US)).toContain(
-      'and the next, kill tidb-0, began 1 min 00 s later.',
+      'and the next, kill of tidb-0, began 1 min 00 s later.',
     );
   });
 

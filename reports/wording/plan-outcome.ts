@@ -75,9 +75,10 @@ export function rowsAround(
  * fault and the next one, which may have destroyed what was written.
  */
 export function faultsAround(faults: readonly FaultRecord[], atUs: number, beganUs = atUs): string {
-  const seen = faults.filter(({ tookEffect }) => tookEffect);
-  const active = seen.filter((fault) => fault.atUs <= atUs && beganUs <= fault.untilUs);
-  if (active.length > 0) return describeActive(active);
+  const acted = faults.filter(({ tookEffect }) => tookEffect);
+  const active = describeActive(acted.filter((one) => one.atUs <= atUs && beganUs <= one.untilUs));
+  if (active !== '') return active;
+  const seen = acted.filter(({ fault }) => fault !== 'point');
   const [last] = seen
     .filter((fault) => fault.untilUs < beganUs)
     .toSorted((a, b) => b.untilUs - a.untilUs);
@@ -114,7 +115,7 @@ export function faultsAtCause(
     : faultsAround(faults, stepAtUs);
 }
 
-/** The page names all of them at its cursor, and its diagram those that touched the failure. */
+/** More would point at none. The page names all of them at its cursor, and its diagram those that touched the failure. */
 const POINTS_NAMED = 3;
 
 /** A skew often affects every node, and many fault points are on together. Each is one item. */
@@ -128,13 +129,10 @@ function describeActive(active: readonly ShownFault[]): string {
     ...others,
     ...skews.slice(0, 1).map((first) => ({ ...first, hit: targetsOf(skews) })),
   ];
-  const isLong = points.length > POINTS_NAMED;
+  const hasFewPoints = points.length > 0 && points.length <= POINTS_NAMED;
   const sentences = [
     items.length > 0 && `Active faults: ${items.map(since).join(', ')}.`,
-    points.length > 0 &&
-      (isLong
-        ? `${points.length} fault points were on.`
-        : `Active fault points: ${targetsOf(points)}.`),
+    hasFewPoints && `Rare code paths that were forced: ${targetsOf(points)}.`,
   ];
   return sentences.filter(Boolean).join(' ');
 }

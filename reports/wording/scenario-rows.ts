@@ -1,6 +1,8 @@
 /** The scenarios of a soak in words, for the terminal, the page and CI. */
+
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
+import { stateParts } from '../../checker/figures/state.ts';
 import { hasFailure, summarizeSize } from '../../checker/rows/size.ts';
 import type { ScenarioResult, ScenarioTotals } from '../model/scenario-result.ts';
 
@@ -15,7 +17,7 @@ export interface ScenarioRow {
   readonly name: string;
   readonly isCombination: boolean;
   readonly seeds: string;
-  readonly operations: string;
+  /** `24: 9 spilled to disk, and 15 were cancelled`, under the heading {@link BREACHES}. */
   readonly breaches: string;
   /** The values of a combination, by their keys. */
   readonly values: Readonly<Record<string, string>>;
@@ -69,7 +71,7 @@ export function describeFailedVerifications(
   const all = scenarios.length === 1 ? (scenarios[0]?.combinations ?? []) : [];
   const failed = all.filter(hasFailedVerification).length;
   if (failed === 0 || all.length < 2) return undefined;
-  return `the verification ran out of memory in ${failed} of ${all.length} combinations`;
+  return `the query that sums all balances ran out of memory in ${failed} of ${all.length} combinations`;
 }
 
 /** `memory.quota 4MB, memory.oom-action log`. */
@@ -80,7 +82,7 @@ export function describeValues(values: Readonly<Record<string, string>>): string
 }
 
 function rowOf(name: string, totals: ScenarioTotals, isCombination: boolean): ScenarioRow {
-  const { verdict, seeds, operations, cause } = totals;
+  const { verdict, seeds, cause } = totals;
   return {
     verdict,
     name,
@@ -89,18 +91,17 @@ function rowOf(name: string, totals: ScenarioTotals, isCombination: boolean): Sc
     verification: '',
     peak: '',
     seeds: count(seeds),
-    operations: count(operations),
     breaches: describeBreaches(totals),
     problem: verdict === 'valid' ? '' : cause,
   };
 }
 
-/** The others were only throttled or logged, completed in memory, or were ended by a fault. */
-function describeBreaches({ breaches: { total, ...outcomes } }: ScenarioTotals): string {
-  const named = Object.entries(outcomes).filter(([, times]) => times > 0);
-  if (named.length === 0)
-    return total === 0 ? 'none' : `${count(total)}, none spilled or cancelled`;
-  const others = named.reduce((left, [, times]) => left - times, total);
-  const parts = named.map(([outcome, times]) => `${count(times)} ${outcome}`);
-  return [...parts, ...(others > 0 ? [`${count(others)} other`] : [])].join(', ');
+export const BREACHES = 'statements that exceeded their quota';
+
+function describeBreaches({ breaches }: ScenarioTotals): string {
+  const counters = { memory: { breaches: { duringFaults: 0, ...breaches } } };
+  if (breaches.total === 0) return 'none';
+  const parts = stateParts('breaches', counters);
+  const total = count(breaches.total);
+  return parts.startsWith(`${total} `) ? parts : `${total}: ${parts}`;
 }

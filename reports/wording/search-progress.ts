@@ -19,7 +19,8 @@ export function describeLastNew(matrix: readonly MatrixCell[] = []): string {
   if (newest === undefined) return '';
   const { operator, event, ending, firstAtUs } = newest;
   return (
-    `The search reached ${counted(matrix.length, 'combination')} of operator, event and ending, ` +
+    `The generated statements covered ${counted(matrix.length, 'combination')} of an operator, ` +
+    'what happened to it, and how its statement ended, ' +
     `the last new one at ${clock(firstAtUs)} (${operator}, ${event}, ${ending}).`
   );
 }

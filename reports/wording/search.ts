@@ -3,7 +3,8 @@
 /** TiDB's log has several spellings for the connection that a page calls `connection 223`. */
 const CONNECTION = /\bconn(?:ection|_?id)?[ =:]+(\d+)/gi;
 /** Logs and histories have other names for these timestamps, so only the number counts. */
-const TIMESTAMP_LABEL = /\b(?:(?:start|commit|for_update|read)_)?ts[ =:]+(?=[\d…])/gi;
+const TIMESTAMP_LABEL =
+  /\b(?:(?:(?:txn)?start|commit|for_update|read)_?)?(?:ts|timestamp)[ =:]+(?=[\d…])/gi;
 const PUNCTUATION = /^[("'“]+|[)"'”,.;:]+$/g;
 
 /**

@@ -14,7 +14,7 @@ export function joinTargets(names: readonly string[]): string {
 
 export function withDefects(target: string, defects: readonly string[] = []): string {
   if (defects.length === 0) return target;
-  return `${target}, with the seeded ${defects.length > 1 ? 'defects' : 'defect'} ${defects.join(', ')}`;
+  return `${target}, with --bug ${defects.join(', ')}`;
 }
 
 /** The target of a run, with its seeded defects. */

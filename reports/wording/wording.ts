@@ -18,7 +18,7 @@ export function signed(verdict: VerdictKind, words: string = verdict): string {
 
 /** Introduces the rule of a headline. An `unknown` run has not violated it. */
 export function violatedOrNot(verdict: VerdictKind): string {
-  return verdict === 'invalid' ? 'Violated' : 'Not confirmed';
+  return verdict === 'invalid' ? 'Broken rule' : 'Not confirmed';
 }
 
 export const LONG_NUMBERS = /(\d{16,})/g;
@@ -76,6 +76,11 @@ export function factor(ratio: number): string {
   return `${ratio < 1 ? Number(ratio.toPrecision(1)) : count(Math.round(ratio))}×`;
 }
 
+/** Unlike the rows of a result, this counts the operations of every client. */
+export function describeOperations({ operations: { ok, fail, info } }: RunSummary): string {
+  return `of all clients, ${count(ok)} succeeded, ${count(fail)} failed, and ${count(info)} had an unknown outcome`;
+}
+
 /** `40 returned a total, 1 ended by a fault or a memory limit`. "Failed" would suggest a wrong total. */
 export function describeVerifications({ ok, failed }: RunSummary['verifications']): string {
   const errors = failed === 0 ? '' : `, ${count(failed)} ended by a fault or a memory limit`;
@@ -115,11 +120,11 @@ export function nameOfLine({ names }: CheckLine): string {
   return others.length === 0 ? first : `${first} and ${others.length} more`;
 }
 
-/** `this run has a seeded defect: tso.twoLeaders (…)`; empty if it has none. */
+/** Names the seeded defects of a run with their effects; empty if it has none. */
 export function seededDefects({ seededDefects: defects = [] }: RunSummary): string {
   if (defects.length === 0) return '';
   const described = defects.map(({ name, effect }) => `${name} (${effect})`).join(', ');
-  return `This run has a seeded defect: ${described}`;
+  return `--bug has put a defect into the cluster on purpose: ${described}`;
 }
 
 /** `write #111 (upsert, prepared)`. */

@@ -1,10 +1,10 @@
 import { count } from '../../base/counted.ts';
-import { MEMORY, type MemoryCounters } from '../../checker/rows/memory.ts';
+import { figuresOf } from '../../checker/figures/compared.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { ComparedResult } from '../../reports/comparison/compare.ts';
-import { figuresOf } from '../../reports/comparison/sampled-run.ts';
 import { failuresOfRun } from '../../reports/failures/of-run.ts';
 import { harmsOf } from '../../reports/failures/rank.ts';
+import { countersOf } from '../../reports/model/result-counters.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { targetName } from '../../reports/wording/target-name.ts';
@@ -52,7 +52,7 @@ export function comparedRun(report: RunReport): ComparedResult {
       return { check, cause, violations: own, harms: harmsOf([own]), count: 1 };
     }),
     expected: violations.filter(({ isExpected }) => isExpected),
-    memory: summary.counters[MEMORY.name] as MemoryCounters | undefined,
-    runs: [{ seed, case: summary.case, figures: figuresOf(summary.counters) }],
+    memory: countersOf(summary).memory,
+    runs: [{ seed, case: summary.case, figures: figuresOf(countersOf(summary)) }],
   };
 }

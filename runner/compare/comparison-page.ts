@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { ifPossible } from '../../base/if-possible.ts';
 import type { ComparisonPageData } from '../../reports/comparison/comparison-data.ts';
 import { renderComparisonHtml } from '../../reports/html/comparison-html.ts';
 import { linkTo } from '../../reports/html/link.ts';
@@ -22,11 +23,27 @@ export function comparisonPath(out: string, { a, b }: ResultComparison): string 
   return join(out, COMPARISONS, `${names.join('_')}_${digest}.html`);
 }
 
+/** The saved comparisons of a store, as links from its index. */
+export function savedComparisons(out: string): string[] {
+  const folder = join(out, COMPARISONS);
+  const names = ifPossible(() => readdirSync(folder)) ?? [];
+  return names
+    .filter((name) => name.endsWith('.html'))
+    .map((name) => linkTo(join(folder, name), out));
+}
+
 /** The page that is to be saved at `path`. */
-export function comparisonPage(path: string, data: Omit<ComparisonPageData, 'links'>): string {
+export function comparisonPage(
+  path: string,
+  data: Omit<ComparisonPageData, 'links' | 'index'>,
+): string {
   const linkOf = (side: 'a' | 'b'): string => {
     const report = join(data.comparison[side].folder, FILES.html);
     return existsSync(report) ? linkTo(report, dirname(path)) : '';
   };
-  return renderComparisonHtml({ ...data, links: [linkOf('a'), linkOf('b')] });
+  return renderComparisonHtml({
+    ...data,
+    links: [linkOf('a'), linkOf('b')],
+    index: '../index.html',
+  });
 }

@@ -42,7 +42,7 @@ export function situationsOf(checks: readonly CheckResult[], counters: Counters)
   });
 }
 
-function advisedRunOf(options: RunOptions): AdvisedRun {
+export function advisedRunOf(options: RunOptions): AdvisedRun {
   const { quotaProbe } = requestFor(options, options.profile).caseOverrides;
   const { caseOverrides, memory } = options;
   return {

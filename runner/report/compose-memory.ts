@@ -16,6 +16,7 @@ import type {
   TrackedBytes,
   WorstStatement,
 } from '../../reports/model/memory-report.ts';
+import { VERIFICATIONS_DRAWN } from '../../reports/model/memory-report.ts';
 import type { VerificationUsage } from '../../reports/model/real-cluster.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { LogStore } from '../store/log-files.ts';
@@ -24,7 +25,6 @@ import { kindOf } from './memory-line-kinds.ts';
 
 /** Maximum number of actions shown, both for the worst statement and for the whole run. */
 const ACTIONS = 2_000;
-const VERIFICATIONS = 500;
 /** Log lines shown before the first action and after the end of the worst statement; virtual µs. */
 const LOG_AROUND_US = SECOND_US / 5;
 /** Above `LOG_LINES` lines, only lines about memory are shown, up to `MEMORY_LINES` of them. */
@@ -74,7 +74,7 @@ export function sampledVerifications(
 ): Pick<RunReport, 'verificationUsage'> {
   const all = pressure.filter(({ isVerification }) => isVerification);
   if (all.length === 0) return {};
-  return { verificationUsage: fairSample(all, endingOfRecord, VERIFICATIONS).map(usageOf) };
+  return { verificationUsage: fairSample(all, endingOfRecord, VERIFICATIONS_DRAWN).map(usageOf) };
 }
 
 export function usageOf(record: PressureRecord): VerificationUsage {

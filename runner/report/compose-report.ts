@@ -7,15 +7,18 @@ import { briefFinding } from '../../checker/contract/finding.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
+import { countersOf } from '../../reports/model/result-counters.ts';
 import type {
   KeyOperation,
   NextCommand,
+  Remarks,
   RunReport,
   ViolationWindow,
 } from '../../reports/model/run-report.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { skippedCases } from '../../reports/summary/rule-counts.ts';
+import { uncheckedLeaks } from '../../reports/wording/growth-lines.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
@@ -29,7 +32,6 @@ import { violationsOfRun } from '../signatures/violations.ts';
 import { isWavetankDefect } from '../simulation/own-defects.ts';
 import { acceptableOf } from '../store/acceptable.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
-import { coverageOf } from '../store/json-fields.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeBase } from './compose-base.ts';
 import { composeDimensions } from './compose-dimensions.ts';
@@ -105,8 +107,9 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     ...(result.base && { absoluteFolder: quoted(resolve(paths.folder)) }),
     command: replay,
   };
+  const remarks = composeRemarks(input, judged.counters);
   return markPanics({
-    summary: summarize(input, judged, headline),
+    summary: summarize(input, judged, headline, remarks),
     configuration: configuration(input),
     versions,
     nodes: result.nodes,
@@ -128,10 +131,11 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     ),
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
-    ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs.sample) }),
+    ...(violation && { firstViolation: violation }),
+    logSample: sampleLogs(input.logs.sample),
     ...(sequence && { sequence }),
     keyOperations: operations,
-    remarks: composeRemarks(input),
+    remarks,
     notChecked: notChecked(input),
     replayCommand: replay,
     ...(target.isSimulated && replayPartsOf(input, headline, violation !== undefined)),
@@ -158,10 +162,10 @@ function summarize(
   input: ReportInput,
   { verdict, cause, check, findings, counters }: JudgedRun,
   headline: RunReport['headline'],
+  remarks: Remarks,
 ): RunSummary {
   const { options, result, paths } = input;
   const seededDefects = options.bugs.map(withEffect);
-  const coverage = coverageOf(counters);
   const checks = result.checks.map((one) => withSpillBlamed(one, result.memory));
   const violations = violationsOfRun({ verdict, cause, check, checks, findings });
   const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
@@ -172,7 +176,7 @@ function summarize(
     schema: 'wavetank.run/1',
     verdict,
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
-    cause: cause === '' ? evidenceOfValid(coverage, composeRemarks(input), violations) : cause,
+    cause: cause === '' ? evidenceOfValid(countersOf({ counters }), remarks, violations) : cause,
     check,
     case: labelOfRun(options),
     profile: input.version,
@@ -248,8 +252,23 @@ function summaryOfCheck(check: CheckResult): SummaryCheck {
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
   const gaps = composeGaps(result, targetOf(options));
-  const unseen = (result.contract?.notExamined ?? []).map((text) => `${asSentence(text)}.`);
-  return [...gaps, ...unseen, ...(capabilitiesOf(options.case).notChecked ?? [])];
+  const leaks = uncheckedLeaks(result.checks);
+  const unseen = [...(result.contract?.notExamined ?? []), ...(leaks ? [leaks] : [])].map(
+    (text) => `${asSentence(text)}.`,
+  );
+  return [
+    ...gaps,
+    ...unseen,
+    ...unjudgedLoad(result),
+    ...(capabilitiesOf(options.case).notChecked ?? []),
+  ];
+}
+
+function unjudgedLoad({ recovery = [] }: PhasesResult): string[] {
+  const last = recovery.findLast(({ reason }) => reason !== undefined);
+  if (last === undefined) return [];
+  const rates = `${last.load.perSecond} operations/s, undisturbed ${last.baseline.perSecond}`;
+  return [`The throughput after a fault was not judged: ${last.reason} (${rates}).`];
 }
 
 function configuration({ options, case: workload }: ReportInput): RunReport['configuration'] {

@@ -166,9 +166,9 @@ test('the headline of a committed transfer that was reported as failed states it
   expect(composeHeadline([...checks.values()])).toMatchObject({
     evidence: { kind: 'symptom', keys: ['acc1', 'acc2'], transactions: [{ op: 1 }] },
     violated: 'ledger.no-phantom',
-    rule: 'a transfer that was reported as failed is not in the table',
+    rule: 'a transfer that was reported as failed must not be in the table',
     sentence:
       'transfer #1 was reported as failed, but is in the table: ' +
-      '+5 on acc1 (entry 1) and -5 on acc2 (entry 1)',
+      '+5 on acc1 (causality_id 1) and -5 on acc2 (causality_id 1)',
   });
 });

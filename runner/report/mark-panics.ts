@@ -1,6 +1,7 @@
 import { sessionPanicsIn } from '../../checker/quota/pressure-counts.ts';
+import { countersOf } from '../../reports/model/result-counters.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { memoryCountersOf, PANIC, panickedStatement } from '../../reports/wording/panics.ts';
+import { PANIC, panickedStatement } from '../../reports/wording/panics.ts';
 
 /**
  * TiDB's action is called `cancel` whether it ends in a typed error or in a session panic. This
@@ -10,7 +11,7 @@ import { memoryCountersOf, PANIC, panickedStatement } from '../../reports/wordin
 export function markPanics(report: RunReport): RunReport {
   const { memory, sequence, summary } = report;
   if (memory === undefined) return report;
-  const counters = memoryCountersOf(summary);
+  const counters = countersOf(summary).memory;
   const areAll = sessionPanicsIn(counters) > 0 && counters?.breaches.cancelled === 0;
   const culprit = panickedStatement(report);
   if (!areAll && culprit === undefined) return report;

@@ -6,10 +6,12 @@
 import { type Counters, totalOf } from '../../checker/counters.ts';
 import type { FaultCounters } from '../../checker/rows/faults.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import type { SituationAdvice } from '../../reports/summary/situations.ts';
 import { provocationAsFlags } from '../../reports/summary/situations.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
 import {
   type Provocation,
+  SITUATION_NAMES,
   SITUATIONS,
   type SituationCounts,
   type SituationName,
@@ -27,7 +29,7 @@ export function describeMissingSituations(
   const each = required
     .filter((name) => !counts[name])
     .map((name) => {
-      const needs = format(provocationFor(name, run)) || 'more time or other seeds';
+      const needs = format(provocationFor(name, run)) || MORE_TIME;
       return `${name} (${SITUATIONS[name].text}), which needs ${needs}`;
     });
   return each.length === 0 ? undefined : `required, but never arose: ${each.join('; ')}`;
@@ -53,5 +55,21 @@ export function describeIdleNemeses(
   return joined(lines, '; ') || undefined;
 }
 
+/**
+ * How to provoke each situation that did not arise. It names only settings that are missing.
+ *
+ * @param runs the run, or each combination of a soak; the one that lacks the least is advised
+ */
+export function adviceFor(counts: SituationCounts, runs: readonly AdvisedRun[]): SituationAdvice {
+  const entries = SITUATION_NAMES.filter((name) => counts[name] === 0).map((name) => {
+    const [least = {}] = runs
+      .map((run) => provocationFor(name, run))
+      .sort((a, b) => Object.keys(a).length - Object.keys(b).length);
+    return [name, `needs ${provocationAsFlags(least) || MORE_TIME}`];
+  });
+  return Object.fromEntries(entries);
+}
+
+const MORE_TIME = 'more time or other seeds';
 const IDLE_NEMESIS = 'give it more time or more nodes, or leave it out';
 const IDLE_PLAN = 'no fault of the plan acted: change its times, or the events that it waits for';

@@ -28,9 +28,9 @@ async function reportAfterKill(target?: string): Promise<RunReport> {
 }
 
 test('a simulated run whose process died is still reported as a simulation', async () => {
-  const { summary, notChecked } = await reportAfterKill();
+  const { summary, phases, notChecked } = await reportAfterKill();
   expect(targetName(summary)).toBe('simulated TiDB v8.5.0');
-  expect(lengthOfRun(summary).withWallTime).toMatch(/^0:00:\d\d of virtual time$/);
+  expect(lengthOfRun({ summary, phases })).toMatch(/ s, simulated$/);
   expect(notChecked.join('\n')).not.toContain('real servers');
 });
 

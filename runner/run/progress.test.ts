@@ -50,7 +50,7 @@ describe('progress', () => {
     const breaches = { spilled: 3, cancelled: 0, panicked: 120, interrupted: 0, completed: 0 };
     for (ms of [1, 2, 5000]) progress.update({ ...state(62), violations, breaches });
     expect(lines).toEqual([
-      '✗ a crash or panic at 0:01:01.000: it panicked\n',
+      '✗ a panic at 0:01:01.000: it panicked\n',
       expect.stringMatching(/ · ✗ invalid · .*120 panics · /),
     ]);
   });
@@ -63,7 +63,7 @@ describe('progress', () => {
     const violations = [{ rule: 'quota.no-panic', cause: 'it panicked', atUs: 0 }] as const;
     for (ms of [1, 5000]) progress.update({ ...state(62), violations });
     expect(lines).toEqual([
-      'to compare with the base: a crash or panic at 0:00:00.000: it panicked\n',
+      'to compare with the base: a panic at 0:00:00.000: it panicked\n',
       expect.not.stringContaining('invalid'),
     ]);
   });

@@ -5,7 +5,7 @@ import { plainSentence } from '../../reports/failures/tell.ts';
 import { abridged } from '../../reports/terminal/abridge.ts';
 import { printable } from '../../reports/terminal/printable.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import type { RunState } from '../phases/input-and-result.ts';
 import {
   ERASE_LINE,
@@ -146,5 +146,5 @@ export function partsOfRun(
 /** `lost data at 0:01:11.720: …`. */
 export function describeViolation({ rule, cause, atUs }: RunState['violations'][number]): string {
   const sentence = abridged(plainSentence(cause), VIOLATION_CHARS);
-  return `${describeHarm(harmOf({ rule }))} at ${clockMs(atUs)}: ${sentence}`;
+  return `${describeHarm({ harm: harmOf({ rule }), rule })} at ${clockMs(atUs)}: ${sentence}`;
 }

@@ -48,7 +48,7 @@ describe('a run', () => {
       exitCode: 0,
       seed: '7',
     });
-    expect(summary.cause).toMatch(/^\d+ operations without faults/);
+    expect(summary.cause).toMatch(/^\d+ successful operations; faults: none/);
     expect(summary.runDir).toMatch(/[/\\]bank[/\\]\d{8}T\d{6}Z-7$/);
     // The page is there once the package is built.
     const files = readdirSync(summary.runDir).filter((name) => name !== 'report.html');

@@ -54,7 +54,7 @@ export const SIMULATION: RunTarget = {
   avoidedDefects: {},
 
   product: SIMULATED_TIDB,
-  notChecked: 'Logs: panics are detected at the recover sites; the logs are not scanned.',
+  notChecked: 'The text of the logs: a simulated server reports each panic to the checks directly.',
 
   soak: {
     timeoutFactor: 1,

@@ -20,7 +20,7 @@ function sampleRun(differs: Partial<RecordedRun> = {}): RecordedRun {
     },
     phases: [{ name: 'safety', fromUs: 0, untilUs: 60 * SECOND_US }],
     faults: [kill as FaultRecord],
-    nodes: ['tikv-0', 'tikv-1'].map((name) => ({ name, kind: 'tikv' })),
+    nodes: ['tidb-0', 'tidb-1'].map((name) => ({ name, kind: 'tidb' })),
     ...differs,
   };
 }
@@ -37,11 +37,10 @@ test('a verification has the rows of its time, unless a limit has restricted its
   ] as const;
   expect(composeMeasurements(sampleRun({ verificationUsage })).verifications).toEqual([
     { bytes: 5000, rows: 300 },
-    { bytes: 8000, rows: undefined },
   ]);
 });
 
-test('real servers give their verifications, and the memory of the largest of a component', () => {
+test('real servers give their verifications, and the memory of the largest TiDB', () => {
   const realCluster: RecordedRun['realCluster'] = {
     samples: [],
     verifications: [
@@ -49,13 +48,13 @@ test('real servers give their verifications, and the memory of the largest of a 
       { atUs: 0, ending: 'cancelled', quotaBytes: 0 },
     ],
     resources: [
-      { atUs: SECOND_US, servers: { 'tikv-0': { memory: 5 }, 'tikv-1': { memory: 7 } } },
-      { atUs: 40 * SECOND_US, servers: { 'tikv-0': { memory: 9 }, 'tikv-1': { files: 30 } } },
+      { atUs: SECOND_US, servers: { 'tidb-0': { memory: 5 }, 'tidb-1': { memory: 7 } } },
+      { atUs: 40 * SECOND_US, servers: { 'tidb-0': { memory: 9 }, 'tidb-1': { files: 30 } } },
     ],
   };
   expect(composeMeasurements(sampleRun({ realCluster }))).toMatchObject({
     verifications: [{ bytes: 900, rows: 120 }],
-    serverMemory: { tikv: [7, 9] },
+    residentBytes: [7, 9],
   });
 });
 
@@ -64,4 +63,14 @@ test('a load that never succeeds has a throughput of zero', () => {
   const stalled = operations.map((one) => ({ ...one, ok: [], p50Us: [] }));
   const { load } = composeMeasurements(sampleRun({ series: { bucketUs, operations: stalled } }));
   expect(load).toEqual(new Array(15).fill({ perSecond: 0, latencyUs: undefined }));
+});
+
+test('a wait that outlasts its fault is downtime, and no throughput of zero', () => {
+  const { bucketUs, operations } = sampleRun().series;
+  const late = operations.map((one) => ({
+    ...one,
+    ok: one.ok.map((n, at) => (at >= 20 && at < 55 ? 0 : n)),
+  }));
+  const { load } = composeMeasurements(sampleRun({ series: { bucketUs, operations: late } }));
+  expect(load.map(({ perSecond }) => perSecond)).toEqual(new Array(8).fill(10));
 });

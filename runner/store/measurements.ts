@@ -4,13 +4,11 @@ import { groupBy } from '../../base/group-by.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { PerformanceSamples } from '../../checker/rows/run-check.ts';
 import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
-import type { MemoryReport } from '../../reports/model/memory-report.ts';
 import type { RealClusterReport, VerificationUsage } from '../../reports/model/real-cluster.ts';
 import type { Phase, RunReport } from '../../reports/model/run-report.ts';
 
 /** A result has these, and so has a stored report. */
 export interface RecordedRun extends Pick<RunReport, 'series' | 'phases' | 'faults' | 'nodes'> {
-  readonly memory?: Pick<MemoryReport, 'levels'> | undefined;
   readonly realCluster?: RealClusterReport | undefined;
   readonly verificationUsage?: readonly VerificationUsage[];
 }
@@ -19,28 +17,29 @@ export interface RecordedRun extends Pick<RunReport, 'series' | 'phases' | 'faul
 const MOST_INTERVALS = 30;
 const SHORTEST_INTERVAL_US = 3 * SECOND_US;
 
-/** After a fault, clients need a moment to reconnect and to find the new leaders. */
+/** After a fault, clients need a moment to reconnect. */
 const SETTLING_US = 5 * SECOND_US;
 
 export function composeMeasurements(run: RecordedRun): PerformanceSamples {
   const safety = run.phases.find(({ name }) => name === 'safety');
-  if (safety === undefined) return { load: [], verifications: [], serverMemory: {} };
+  if (safety === undefined) return { load: [], verifications: [], residentBytes: [] };
   return {
     load: undisturbedLoad(run, safety),
     verifications: verificationsOf(run),
-    serverMemory: serverMemoryOf(run, safety),
+    residentBytes: residentBytesOf(run, safety),
   };
 }
 
 function undisturbedLoad(run: RecordedRun, safety: Phase): PerformanceSamples['load'] {
   const { bucketUs, operations } = run.series;
-  const buckets = undisturbedBuckets(run, safety);
   const successesIn = (some: readonly number[], ok: readonly number[]): number =>
     sum(some.map((bucket) => ok[bucket] ?? 0));
+  const [first, end] = [Math.ceil(safety.fromUs / bucketUs), Math.floor(safety.untilUs / bucketUs)];
   const [busiest] = operations
-    .map((series) => ({ ...series, total: successesIn(buckets, series.ok) }))
+    .map((series) => ({ ...series, total: sum(series.ok.slice(first, end)) }))
     .sort((a, b) => b.total - a.total);
   if (busiest === undefined) return [];
+  const buckets = undisturbedBuckets(run, busiest.ok, end).filter((bucket) => bucket >= first);
   const size = Math.ceil(
     Math.max(buckets.length / MOST_INTERVALS, SHORTEST_INTERVAL_US / bucketUs),
   );
@@ -54,48 +53,45 @@ function undisturbedLoad(run: RecordedRun, safety: Phase): PerformanceSamples['l
   });
 }
 
-/** The numbers of the buckets that lie within the phase, and that no fault touches. */
-function undisturbedBuckets({ series, faults }: RecordedRun, safety: Phase): number[] {
-  const { bucketUs } = series;
-  const first = Math.ceil(safety.fromUs / bucketUs);
-  const end = Math.floor(safety.untilUs / bucketUs);
+/**
+ * The numbers of the buckets that no fault touches. An election can outlast its fault by 20 s, and
+ * that wait is downtime, so a fault lasts until the next success.
+ */
+function undisturbedBuckets(
+  { series: { bucketUs }, faults }: RecordedRun,
+  ok: readonly number[],
+  end: number,
+): number[] {
   const isDisturbed = new Uint8Array(end);
   for (const { atUs, untilUs } of faults.filter(countsAsFault)) {
-    isDisturbed.fill(1, Math.floor(atUs / bucketUs), Math.ceil((untilUs + SETTLING_US) / bucketUs));
+    const settled = Math.ceil((untilUs + SETTLING_US) / bucketUs);
+    let resumed = settled;
+    while (resumed < end && !ok[resumed]) resumed++;
+    // A load that never resumes has a throughput of zero.
+    isDisturbed.fill(1, Math.floor(atUs / bucketUs), resumed < end ? resumed : settled);
   }
-  return [...isDisturbed.keys()].filter((bucket) => bucket >= first && !isDisturbed[bucket]);
+  return [...isDisturbed.keys()].filter((bucket) => !isDisturbed[bucket]);
 }
 
 function verificationsOf(run: RecordedRun): PerformanceSamples['verifications'] {
   const usage = run.verificationUsage ?? run.realCluster?.verifications ?? [];
   return usage.flatMap(({ ending, quotaBytes, memoryBytes: bytes, rows }) => {
-    if (bytes === undefined || ending === 'interrupted') return [];
-    const isLimited = ending !== 'completed' || (quotaBytes > 0 && bytes >= quotaBytes);
-    return { bytes, rows: isLimited ? undefined : rows };
+    if (bytes === undefined || !rows || ending !== 'completed') return [];
+    return quotaBytes > 0 && bytes >= quotaBytes ? [] : { bytes, rows };
   });
 }
 
-/** A simulated server has only the memory that its statements track. */
-function serverMemoryOf(run: RecordedRun, safety: Phase): PerformanceSamples['serverMemory'] {
-  const { nodes, memory, realCluster } = run;
-  const tracked = (memory?.levels ?? []).map(({ node, fromUs, consumed }) => {
-    return { node, atUs: fromUs, bytes: consumed };
-  });
-  const resident = (realCluster?.resources ?? []).flatMap(({ atUs, servers }) =>
-    Object.entries(servers).flatMap(([node, { memory: bytes }]) =>
-      bytes === undefined ? [] : { node, atUs, bytes },
-    ),
-  );
-  const kinds = new Map(nodes.map(({ name, kind }) => [name, kind]));
-  const levels = [...tracked, ...resident].filter(
-    ({ node, atUs }) => kinds.has(node) && atUs >= safety.fromUs && atUs < safety.untilUs,
-  );
+function residentBytesOf({ nodes, realCluster }: RecordedRun, safety: Phase): number[] {
+  const tidbs = nodes.filter(({ kind }) => kind === 'tidb');
+  const levels = (realCluster?.resources ?? [])
+    .filter(({ atUs }) => atUs >= safety.fromUs && atUs < safety.untilUs)
+    .flatMap(({ atUs, servers }) =>
+      tidbs.flatMap(({ name }) => servers[name]?.memory ?? []).map((bytes) => ({ atUs, bytes })),
+    );
   const lengthUs = safety.untilUs - safety.fromUs;
   const intervalUs = Math.max(SHORTEST_INTERVAL_US, lengthUs / MOST_INTERVALS);
-  const peaksOf = (own: typeof levels): number[] =>
-    [...groupBy(own, ({ atUs }) => String(Math.floor((atUs - safety.fromUs) / intervalUs)))].map(
-      ([, interval]) => interval.reduce((peak, { bytes }) => Math.max(peak, bytes), 0),
-    );
-  const byComponent = groupBy(levels, ({ node }) => kinds.get(node) ?? '');
-  return Object.fromEntries([...byComponent].map(([component, own]) => [component, peaksOf(own)]));
+  const intervals = groupBy(levels, ({ atUs }) =>
+    String(Math.floor((atUs - safety.fromUs) / intervalUs)),
+  );
+  return [...intervals.values()].map((own) => Math.max(...own.map(({ bytes }) => bytes)));
 }

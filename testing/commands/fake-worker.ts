@@ -80,6 +80,7 @@ let stop = () => {};
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 process.on('disconnect', () => process.exit());
 process.on('message', (message) => {
+  if (message.jobs) return;
   if (message === 'leave') process.disconnect();
   else if (typeof message === 'string') stop(message);
   else {

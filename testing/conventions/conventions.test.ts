@@ -10,6 +10,7 @@ import { repositoryFiles } from './repository.ts';
 import { type Convention, readSource } from './rule.ts';
 import { fileSize, functionSize } from './size.ts';
 import { oneSqlReader } from './sql-patterns.ts';
+import { viewsDoNotCount } from './views-do-not-count.ts';
 
 /** The lines of `text` that break the rule. */
 function lines(rule: Convention, text: string, path = 'cluster/tikv/planted.ts'): number[] {
@@ -199,4 +200,17 @@ test('a pattern that classifies or lexes SQL is found, and a similar one for oth
   ];
   expect(lines(oneSqlReader, planted.join('\n'), 'checker/planted.ts')).toEqual([1, 2, 3, 4]);
   expect(oneSqlReader.applies('base/sql-text/lexer.ts')).toBe(false);
+});
+
+test('a view that counts is found, and one that states a figure is not', () => {
+  const planted = [
+    "import { totalOf } from '../../checker/counters.ts';",
+    'const a = countersOf(summary).memory.breaches.total;',
+    'const { money } = summary.counters;',
+    'const b = report.summary.memory?.actions;',
+    "const c = state('transfers', countersOf(summary));",
+    'const { size } = countersOf(summary);',
+    "import type { Counters } from '../../checker/counters.ts';",
+  ];
+  expect(lines(viewsDoNotCount, planted.join('\n'), 'reports/page/a.tsx')).toEqual([1, 2, 3, 4]);
 });

@@ -93,9 +93,9 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^nemesis/faults/fault-kinds\\.ts$',
       '^checker/contract/(?:finding|scenario-sql|signature|triggers)\\.ts$',
       // Each check puts its own counters into words.
-      '^checker/(?:counters|quota/(?:breach-counts|pressure-counts|pressure-words)|recovery/(?:downtime-words|merged-downtime))\\.ts$',
+      '^checker/(?:counters|errors/errors|quota/(?:breach-counts|pressure-counts|pressure-words)|recovery/(?:downtime-words|merged-downtime))\\.ts$',
       '^checker/quota/(?:mechanism-counts|memory-mechanisms)\\.ts$',
-      '^checker/rows/',
+      '^checker/(?:rows|figures)/',
       // The statements of a transfer follow from its value in the history.
       '^cases/ledger/ledger-sql\\.ts$',
     ],

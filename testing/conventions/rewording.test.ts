@@ -14,7 +14,7 @@ import { reportInMemory } from '../runs/failure-in-memory.ts';
 import { invalid } from '../samples/check-results.ts';
 
 /** Wording that would mislead any code that read it: another rule, other nodes, other numbers. */
-const MISLEADING = 'raft.vote: tikv-7 and pd-7 saw transaction 7 (and 7 more) ';
+const MISLEADING = 'raft.vote: tikv-7 and pd-7 saw transaction 7 (and 7 more violations) ';
 
 function reworded(check: CheckResult): CheckResult {
   const { rule, evidence } = check;

@@ -9,6 +9,7 @@ import { repositoryFiles, repositoryText } from './repository.ts';
 import { readSource } from './rule.ts';
 import { fileSize, functionSize } from './size.ts';
 import { oneSqlReader } from './sql-patterns.ts';
+import { viewsDoNotCount } from './views-do-not-count.ts';
 
 const RULES = [
   functionSize,
@@ -22,6 +23,7 @@ const RULES = [
   noNestedGenerator,
   onlyOwnFilesChange,
   oneSqlReader,
+  viewsDoNotCount,
 ];
 
 const files = repositoryFiles();

@@ -111,7 +111,7 @@ describe('"Not worse" is said only if it could have been seen', () => {
           saveNight(join(home, 'store'), nth + 1, results);
         }
         const { stderr } = await wavetankIn(home, 'report', '--no-open');
-        expect(stderr).toMatch(/trend: (worse|too few samples).*downtime when TiKV was killed/);
+        expect(stderr).toMatch(/trend: (?:worse than before: mean downtime|too few seeds)/);
       } finally {
         rmSync(home, { recursive: true });
       }

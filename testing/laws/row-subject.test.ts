@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ResultRow } from '../../checker/rows/run-check.ts';
-import { describeHarm } from '../../rules/harm.ts';
+import { describeHarm } from '../../rules/harm-words.ts';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { rowsOfSoak } from '../../runner/soak/summary/soak-rows.ts';
@@ -16,7 +16,8 @@ function expectOwnSubjects(rows: readonly ResultRow[], results: readonly SeedRes
     const [, seed = results[0]?.seed] = / in seed (\d+)/.exec(line) ?? [];
     const result = results.find((one) => one.seed === seed) as SeedResult;
     const named = result.violations?.filter(
-      ({ harm, isExpected }) => harm && !isExpected && line.startsWith(describeHarm(harm)),
+      ({ harm, isExpected, rule }) =>
+        harm && !isExpected && line.startsWith(describeHarm({ harm, rule })),
     );
     expect(
       named?.some((one) => breaksContract(name, result, one)),
@@ -42,7 +43,7 @@ describe('law 3: a row turns red only for its own subject', () => {
   test("a check that several cases share names the ledger's seed in the row of money", () => {
     const seeds = [false, true].map((isLedger) => ({ isLedger, panicked: 0, violated }));
     const money = moneyIn(rowsOfSoak(sampleSoakReport(resultsOf(seeds))));
-    expect(money?.lines[0]).toContain('corrupt data in seed 2;');
+    expect(money?.lines[0]).toContain('corrupt data, as in seed 2');
   });
 
   test('the summary of an earlier release tells the case by the path of the run', () => {

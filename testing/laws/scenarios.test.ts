@@ -176,7 +176,8 @@ test('laws 2 and 3: a later valid soak of other seeds or scenarios hides no fail
     expect(latest?.results[0]).toMatchObject({ name: basename(failed.folder), verdict: 'invalid' });
     expect(latest?.failures[0]?.scenarios).toEqual([night.victim]);
     expect(textOfNight(readNight(out)).summary).toMatch(/^### ✗ invalid: lost data/);
-    expect(rowOf(project, night.victim)).toBe('invalid');
+    const { cells } = nightGrid(readStore(out)).rows.find(({ job }) => job === night.victim) ?? {};
+    expect(cells?.[0]).toMatchObject({ name: basename(failed.folder), verdict: 'invalid' });
   }));
 
 test('only a repetition of the same settings and seeds supersedes a failure', () =>

@@ -17,7 +17,7 @@ test('a soak that meets issue 32624 fails, unless it expects the panic and says 
   const met = '✓ valid: had the known panic of issue 32624, which is accepted';
   const { exitCode, stdout } = await soak(project, `${flags} --known-panic=expect --folder night`);
   expect([exitCode, stdout.split('\n')[0]]).toEqual([0, met]);
-  expect(stdout).toMatch(/^memory +\d+ quota breaches; \d+ panicked, as you allowed/m);
+  expect(stdout).toMatch(/^memory +\d+ session panics?, which the settings accept;/m);
   const junit = readFileSync(join(project, 'night', 'junit.xml'), 'utf8');
   expect(junit).toContain(met);
   expect(junit).not.toMatch(/memory +✓/);

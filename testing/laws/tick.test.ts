@@ -46,7 +46,6 @@ describe('law 6: a tick means that the contract held', () => {
     const property = fc.property(SEEDS, (seeds) => {
       const clean = resultsOf(seeds.map((seed) => ({ ...seed, violated: [] })));
       expect(firstLineOf(clean) === MET).toBe(clean.some(hasPanicked));
-      // Workflows read the harm from the start of a failed soak's first line.
       const line = firstLineOf(resultsOf(seeds));
       if (line.startsWith('✗')) expect(line).toMatch(/^[^:]*: [a-z0-9 ;,]* in seed \d/);
       if (line.startsWith('✗')) expect(line).not.toContain('32624');

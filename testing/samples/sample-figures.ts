@@ -1,4 +1,4 @@
-import type { Figure } from '../../checker/figures.ts';
+import type { Figure } from '../../checker/figures/compared.ts';
 import type { ComparedResult } from '../../reports/comparison/compare.ts';
 
 export type FigureKind = Pick<Figure, 'statistic' | 'unit' | 'worse'>;
@@ -12,7 +12,7 @@ export const FIGURE_KINDS = {
   share: { statistic: 'mean', unit: 'share', worse: 'higher' },
 } as const satisfies Record<string, FigureKind>;
 
-/** A valid soak with one figure, and a seed for each list of samples. */
+/** A valid soak on real servers, whose samples have noise. It has one figure, and a seed for each list of samples. */
 export function soakWithFigure(
   kind: FigureKind,
   seeds: readonly (readonly number[])[],
@@ -22,7 +22,7 @@ export function soakWithFigure(
     kind: 'soak',
     side: { folder: 'soak', title: 'ledger', verdict: 'valid' },
     setup: [],
-    isSimulated: true,
+    isSimulated: false,
     lengthUs: 100,
     tested: { cases: ['ledger'], hasFaults: true, idleChecks: [] },
     failures: [],

@@ -30,7 +30,7 @@ export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): S
   });
 }
 
-/** Twelve seeds: eight valid, three invalid with two distinct causes, and one hung worker. */
+/** Twelve seeds: eight valid, three invalid with two distinct failures, and one hung worker. */
 export const SAMPLE_RESULTS: readonly SeedResult[] = [
   ...['1', '2', '3', '4', '5', '6', '7'].map((seed) => sampleResult(seed)),
   sampleResult('8', { nemeses: [], wallSeconds: 9 }),

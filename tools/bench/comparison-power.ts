@@ -34,7 +34,7 @@ const REGRESSIONS: readonly Regression[] = [
     ].join(' '),
     seeds: 36,
     edits: [['electionTicks: 10,', 'electionTicks: 20,']],
-    figure: /^downtime when TiKV was killed/,
+    figure: /^mean downtime when a server fails/,
   },
   {
     name: 'memory of the verification',

@@ -3,6 +3,7 @@ import { searchBlindly } from './blind.ts';
 
 /** A worker whose runs cost one second. Seed 1 exposes `early`, 3 `late`; seed 2 always fails. */
 const WORKER = `process.on('message', (message) => {
+  if (message.jobs) return;
   if (message === 'leave') return process.disconnect();
   const { seed, bugs } = message.task.trial;
   const both = bugs.includes('half') && bugs.includes('other half');

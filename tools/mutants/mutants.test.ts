@@ -75,6 +75,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 process.on('message', (message) => {
+if (message.jobs) return;
 if (message === 'leave') return process.disconnect();
 const { run: { seed, bugs }, out } = message.task;
 mkdtempSync(join(dirname(fileURLToPath(import.meta.url)), 'call-'));

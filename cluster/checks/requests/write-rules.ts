@@ -115,7 +115,10 @@ function lostRows(written: Written): FaultyStatement | undefined {
     rule: 'requests.rows-sent',
     clause: say`returned success for an INSERT of ${rows} into ${table.name} by ${written.operation}, but sent ${sent || 'none'} of them to the stores`,
     expected: `a prewrite of ${rows}`,
-    observed: sent === 0 ? 'no row was prewritten' : `a prewrite of ${counted(sent, 'row')}`,
+    observed:
+      sent === 0
+        ? 'none of the inserted rows was prewritten'
+        : `a prewrite of ${counted(sent, 'row')}`,
     keys: [],
   };
 }

@@ -70,8 +70,8 @@ describe('report --night', () => {
     soakOn(2, VALID, 'all');
     soakOn(2, SAMPLE_RESULTS);
     const { summary, screen, title } = await night();
-    expect(summary).toMatch(/^### ✗ invalid: lost data in seed 10; causes: 3 new, 0 known\n/);
-    expect(title).toBe('Lost data in seed 10: the nightly Wavetank soak failed (3 new, 0 known)');
+    expect(summary).toMatch(/^### ✗ invalid: lost data in seed 10; 3 new failures\n/);
+    expect(title).toBe('Lost data in seed 10: the nightly Wavetank soak failed (3 new failures)');
     expect(screen.split('\n').filter(Boolean).length).toBeLessThanOrEqual(20);
     expect(summary.split('acc17 lost a posting')).toHaveLength(2);
   });

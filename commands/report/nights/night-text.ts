@@ -81,7 +81,7 @@ function leadOfNight({ verdict, results, soaks, notes }: Night): string {
   return joined(parts, '; ') || rest;
 }
 
-/** `Lost data in seed 7: the nightly Wavetank soak failed (2 new, 1 known)`. */
+/** `Lost data in seed 7: the nightly Wavetank soak failed (2 new failures, 1 known)`. */
 function titleOfIssue({ verdict, results }: Night): string {
   if (verdict === 'valid') return `The ${ISSUE_SUBJECT}: passed last night`;
   const harm = results?.verdict === 'invalid' ? describeLead(results.harms) : '';

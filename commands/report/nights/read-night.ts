@@ -1,4 +1,5 @@
 /** Collects all that a job's soaks and steps have left, for `report --night`. */
+
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import * as z from 'zod';
@@ -8,6 +9,7 @@ import { describeTrend } from '../../../reports/comparison/trend-words.ts';
 import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
 import type { FailureGroup } from '../../../reports/model/failure-group.ts';
 import { type LatestResults, latestOf } from '../../../reports/store-index/latest.ts';
+import { nightStampOf } from '../../../runner/soak/folder/night-stamp.ts';
 import { SOAK_FILES, SoakFolder } from '../../../runner/soak/folder/soak-folder.ts';
 import { readTrends } from '../../../runner/soak/nights/trends.ts';
 import { indexSoak } from '../../../runner/soak/results-folder/read-store.ts';
@@ -53,7 +55,7 @@ export function readNight(out: string): Night {
     (a, b) => Date.parse(a.record.startedAt) - Date.parse(b.record.startedAt),
   );
   const tonight = stampOfNight(all.at(-1));
-  const folders = all.filter((folder) => isSameNight(stampOf(folder), tonight));
+  const folders = all.filter((folder) => isSameNight(nightStampOf(folder.record), tonight));
   const hasHistory = all.some(
     (folder) => !folders.includes(folder) && existsSync(folder.file(SOAK_FILES.summary)),
   );
@@ -106,16 +108,12 @@ export function readNight(out: string): Night {
   };
 }
 
-function stampOf({ record }: SoakFolder): NightStamp {
-  return { startedAt: record.startedAt, ...record.versions };
-}
-
 /** A job in which no soak began must not report the night before it, or that of another commit. */
 function stampOfNight(newest: SoakFolder | undefined): NightStamp {
   const now = { startedAt: new Date().toISOString(), ...versions() };
   if (now.ciRun !== undefined || newest === undefined) return now;
   const { commit = now.commit } = newest.record.versions;
-  return commit === (now.commit ?? commit) ? stampOf(newest) : now;
+  return commit === (now.commit ?? commit) ? nightStampOf(newest.record) : now;
 }
 
 function readSteps(): z.infer<typeof STEPS> {

@@ -90,7 +90,7 @@ test(
     const rows = rowsOfSoak(report)
       .flatMap(({ lines, details = [] }) => [...lines, ...details])
       .join('\n');
-    expect(rows).toMatch(/^a crash or panic in both builds in seed 1/m);
+    expect(rows).toMatch(/^a panic in both builds in seed 1/m);
     expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);
     const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
     expect(label).toMatchObject({ name: 'inherited', fails: false });
@@ -106,9 +106,9 @@ test(
       `[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`,
       '',
     );
-    const { summary } = await run().report();
+    const { summary, phases } = await run().report();
     expect(summary).toMatchObject({ verdict: 'valid', base: { regressions: 0, unconfirmed: 1 } });
-    expect(lengthOfRun(summary).withWallTime).toMatch(/^[\d:]+; .+ with the comparison$/);
+    expect(lengthOfRun({ summary, phases })).toMatch(/ of load; .+ with the comparison$/);
     machine.install('tidb-server', `${DEFECT}\nexec '${machine.folder}/bin/base' "$@"`);
     const { stdout } = await wavetank('replay', join(summary.runDir, 'findings', FINDING));
     expect(stdout).toMatch(/^ {2}regression: repeats \d+ of \d+ on the build, 0 of/m);

@@ -3,15 +3,14 @@ import { insertPosting, selectLast } from '../../../cases/ledger/ledger-sql.ts';
 import type { Op } from '../../../checker/history.ts';
 import type { AnsweredStatement } from '../../model/history-excerpt.ts';
 import type { Retraced } from '../../model/retraced.ts';
-import type { LogLine } from '../../model/run-report.ts';
+import type { LogLine, RunReport } from '../../model/run-report.ts';
 import type { ShownFault } from '../../model/shown-fault.ts';
 import { searchFor } from '../../wording/search.ts';
 import { type ListedOperation, transferOf } from './listed.ts';
 
 /** Its statements, if the replay of the failure has recorded them. */
 export function retracedStatements(op: Op, retraced: Retraced | undefined): AnsweredStatement[] {
-  const name = new RegExp(`(?:#|^operation )${op.index}, `);
-  return retraced?.steps.filter(({ who }) => name.test(who)) ?? [];
+  return retracedSteps(op.index, retraced);
 }
 
 /**
@@ -53,4 +52,29 @@ export function logLinesOf(
   const isOwn = (log: LogLine): boolean =>
     hasStartTs?.(log.line) === true || (ranAt(log) && hasConnection?.(log.line) === true);
   return { own: logs.filter(isOwn), others: logs.filter((log) => ranAt(log) && !isOwn(log)) };
+}
+
+/** By the index of an operation: the rows and the connection that the evidence prints for it. */
+export function evidenceByOperation({
+  checks,
+  retraced,
+}: Pick<RunReport, 'checks' | 'retraced'>): Map<number, string> {
+  const texts = new Map<number, string>();
+  const add = (index: number, ...words: string[]): void => {
+    texts.set(index, [texts.get(index), ...words].join(' '));
+  };
+  for (const { ops, evidence } of checks) {
+    const { connection } = evidence?.statement ?? {};
+    for (const index of connection === undefined ? [] : ops) add(index, `connection ${connection}`);
+  }
+  for (const index of retraced?.ops ?? []) {
+    const requests = retracedSteps(index, retraced).flatMap((step) => step.requests);
+    add(index, ...requests.map(({ text }) => text));
+  }
+  return texts;
+}
+
+function retracedSteps(index: number, retraced: Retraced | undefined): Retraced['steps'][number][] {
+  const name = new RegExp(`(?:#|^operation )${index}, `);
+  return retraced?.steps.filter(({ who }) => name.test(who)) ?? [];
 }

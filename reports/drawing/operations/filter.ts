@@ -1,7 +1,7 @@
 /** The search of the tab Operations. Each term narrows the list, and has the form that pages print. */
 import { parseClock } from '../../../base/virtual-time.ts';
 import { patternsOf, searchFor } from '../../wording/search.ts';
-import type { ListedOperation } from './listed.ts';
+import { type ListedOperation, transferOf } from './listed.ts';
 
 export type OperationTest = (one: ListedOperation) => boolean;
 
@@ -24,10 +24,11 @@ const TERMS: readonly Term[] = [
       ({ op }) =>
         op.process === Number(client),
   ],
-  [/\b(start|commit)_?ts[ =:]+(…?\d+)/gi, hasTimestamp],
-  // A row, such as `ledger_accounts(acc7, 4)`, is looked up by the first column of its key.
-  [/\b[\w.]+\((?:acc)?([^,()\s]+)[^()]*\)/gi, hasKey],
-  [/\b(?:(?:account|key) (?:acc)?|acc(?=\d))([^\s,;]+)/gi, hasKey],
+  [/\b(?:txn)?(start|commit)_?ts[ =:]+(…?\d+)/gi, hasTimestamp],
+  [/\btimestamp[ =:]+(…?\d+)/gi, hasNumber],
+  [/\b(conn(?:ection|_?id)?[ =:]+\d+)/gi, hasText],
+  [/\b([\w.]+\((acc)?([^,()\s]+)[^()]*\))/gi, hasRow],
+  [/\b(?:(?:account(?:_id)?|key)[ =]+'?(?:acc)?|acc(?=\d))([^\s,;']+)'?/gi, hasKey],
   [/(?<=^|\s)(\d+)(?=\s|$)/g, hasNumber],
 ];
 
@@ -53,6 +54,21 @@ function hasTimestamp(kind: string, digits: string): OperationTest {
   const field = kind.toLowerCase() === 'start' ? 'startTs' : 'commitTs';
   const matches = searchFor(digits);
   return (one) => matches(one[field] ?? '');
+}
+
+function hasText(words: string): OperationTest {
+  const matches = searchFor(words);
+  return ({ text }) => matches(text);
+}
+
+/**
+ * A row, such as `ledger_accounts(acc7, 4)`, is looked up by the first column of its key. A number
+ * alone is a row id in the ledger, which only the evidence links to a transfer.
+ */
+function hasRow(row: string, account: string | undefined, key: string): OperationTest {
+  const hasItsKey = hasKey(key);
+  return (one) =>
+    one.text.includes(row) || (hasItsKey(one) && Boolean(account || !transferOf(one.op)));
 }
 
 function hasKey(key: string): OperationTest {

@@ -1,11 +1,12 @@
 /** An operation as a row of the tab Operations, with everything that its filter compares. */
+import { quotaEnding } from '../../../checker/errors/errors.ts';
 import type { Op } from '../../../checker/history.ts';
 import type { TransferValue } from '../../../checker/ledger/ledger-ops.ts';
 import { operationWords } from '../../wording/operation-words.ts';
 
 export interface ListedOperation {
   readonly op: Op;
-  /** `transfer 76 from acc7852 to acc9841`. */
+  /** `transfer of 76 from acc7852 to acc9841`. */
   readonly words: string;
   /** Its accounts or keys. An account is a number, without `acc`. */
   readonly keys: readonly string[];
@@ -23,11 +24,12 @@ export const OUTCOMES = { ok: 'ok', fail: 'failed', info: 'unknown' } as const;
 const KEY_FIELD = /^(?:a|b|from|to|k|id|item|keys?|accounts?)$|[a-z](?:_id|Id)$/;
 const WORDS_LENGTH = 300;
 
-export function listed(op: Op, checks: readonly string[] = []): ListedOperation {
+/** @param evidence what the report says about it, such as its connection and its rows */
+export function listed(op: Op, checks: readonly string[] = [], evidence = ''): ListedOperation {
   const { txn, error = '', styles = [], outcome } = op;
   const transfer = transferOf(op);
   const whole = transfer
-    ? `transfer ${transfer.amount} from acc${transfer.b} to acc${transfer.a}`
+    ? `transfer of ${transfer.amount} from acc${transfer.b} to acc${transfer.a}`
     : operationWords(op);
   const words = whole.length > WORDS_LENGTH ? `${whole.slice(0, WORDS_LENGTH)}…` : whole;
   const [startTs, commitTs] = [txn?.startTs ?? op.startTs ?? op.readTs, txn?.commitTs].map((ts) =>
@@ -35,8 +37,9 @@ export function listed(op: Op, checks: readonly string[] = []): ListedOperation 
   );
   const facts = [transfer?.group, transfer?.server !== undefined && `tidb-${transfer.server}`];
   const blame = checks.length > 0 && `affected ${checks.join(' ')}`;
+  const otherNames = [op.f === 'verify' ? 'verification' : undefined, quotaEnding(error, false)];
   const text = [op.f, whole, OUTCOMES[outcome], outcome, error, startTs, commitTs, blame]
-    .concat(facts, styles)
+    .concat(facts, styles, otherNames, evidence)
     .filter(Boolean)
     .join(' ');
   return { op, words, keys: keysOf(op), startTs, commitTs, checks, text };

@@ -52,7 +52,7 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
     <div id={id} class={look.join(' ')} role="option" aria-selected={isCurrent} onClick={onSelect}>
       <span class="at">
         {clockMs(row.atUs)}
-        {isFailure && <b>✗ violation</b>}
+        {isFailure && <b>✗ wrong step</b>}
       </span>
       <span class="unseen">{route}:</span>
       <div class="lanes" style={{ '--indent': indent }}>
@@ -102,7 +102,9 @@ function labelOf({ event, part }: SequenceRow): JSX.Element {
   const text = event.text.slice(isNamed ? transaction?.length : 0);
   const response = isArrow(event) && part !== 'request' ? event.response : undefined;
   const isAbbreviated = part === 'response' && !event.violating;
-  const request = isAbbreviated ? briefRequest(text) : short(text);
+  const request = isAbbreviated
+    ? briefRequest(text)
+    : short(event.kind === 'fault' ? `injected: ${text}` : text);
   return (
     <>
       <span class={request.length <= BRIEF ? 'text brief' : 'text'}>{request}</span>

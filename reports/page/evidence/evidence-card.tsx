@@ -33,7 +33,7 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
     places.length > 0 && ['where', places.join(', ')],
     keys.length > 0 && ['keys', <code>{short(keys.join(', '))}</code>],
     subRule !== undefined &&
-      subRule !== report.headline?.violated && ['sub-rule', <code>{subRule}</code>],
+      subRule !== report.headline?.violated && ['rule of this step', <code>{subRule}</code>],
   ];
   const roles = transactions.map((name) => {
     const {

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { describeScale } from '../../wording/memory-words.ts';
 import { panickedStatement } from '../../wording/panics.ts';
 import { MemoryCloseUp } from '../memory/memory-close-up.tsx';
 import { Panics } from '../memory/panics.tsx';
@@ -51,6 +52,7 @@ export function Pictures(run: Run): JSX.Element {
       {memory && panickedStatement(report) && <Panics {...run} memory={memory} />}
       {culprit && (
         <MemoryCloseUp
+          scale={describeScale(report.summary)}
           worst={culprit}
           plan={retraced?.plan}
           view={view}

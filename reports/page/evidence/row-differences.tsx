@@ -10,7 +10,11 @@ export function RowDifferences(props: DifferingRows & { sql: string | undefined 
   const { title, columns, rows, total, sql } = props;
   const shown = rows.length < total ? `${count(rows.length)} of ` : '';
   return (
-    <Card id="differences" title={asSentence(title)} hint={shown + counted(total, 'differing row')}>
+    <Card
+      id="differences"
+      title={asSentence(title)}
+      hint={`${shown}${counted(total, 'row')} in this example`}
+    >
       {sql !== undefined && <pre>{sql.trim()}</pre>}
       <ScrollBox label="Differing rows">
         <table class="diff">

@@ -1,10 +1,9 @@
 /** The look and the wording of quota actions, wherever they are shown. */
-import type { ComponentChildren, JSX } from 'preact';
+import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { QuotaAction } from '../../model/memory-report.ts';
-import type { RunSummary } from '../../model/run-summary.ts';
 import { nameOfAction } from '../../wording/memory-words.ts';
-import { actionCounts, PANIC } from '../../wording/panics.ts';
+import { PANIC } from '../../wording/panics.ts';
 import { bytes } from '../../wording/wording.ts';
 import { ENDINGS, type Look, Marked } from './endings.tsx';
 
@@ -30,16 +29,6 @@ export function lookOf(action: string): Look {
 /** An action with its symbol. `label` replaces its name. */
 export function ActionName({ action, label }: { action: string; label?: string }): JSX.Element {
   return <Marked {...lookOf(action)} name={label ?? nameOfAction(action)} />;
-}
-
-/** Each action and how often it was taken. */
-export function countedActions(summary: RunSummary): ComponentChildren {
-  const counts = actionCounts(summary).map(([name, times]) => (
-    <span key={name} class="count">
-      <ActionName action={name} /> {count(times)}
-    </span>
-  ));
-  return counts.length === 0 ? 'no action was taken' : counts;
 }
 
 /** Rounds down, as the quota checks do, so that the page and the finding agree. */

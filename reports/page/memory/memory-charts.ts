@@ -154,7 +154,7 @@ export function verificationChart(all: readonly DrawnVerification[]): ChartSpec 
     ? 'quota'
     : `quota: ${lastQuota ? `${bytes(lastQuota)}, off the scale` : 'none'}`;
   return {
-    name: 'Peak memory of each verification',
+    name: 'Peak memory of the query that sums all balances',
     kind: 'bytes',
     atUs: all.map(({ atUs }) => atUs),
     stepped: true,

@@ -32,6 +32,8 @@ interface CloseUpProps {
   readonly worst: WorstStatement;
   readonly plan?: Retraced['plan'];
   readonly view: View;
+  /** Says that its sizes are scaled. */
+  readonly scale?: string;
   /** Whether another picture already compares its results. */
   readonly isCompared?: boolean;
 }
@@ -40,7 +42,7 @@ interface CloseUpProps {
  * One statement: its memory against its quota, its actions, trackers, plan and log. This is the
  * statement that the headline is about, or else the one that used most of its quota.
  */
-export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): JSX.Element {
+export function MemoryCloseUp({ worst, plan, view, scale, isCompared }: CloseUpProps): JSX.Element {
   const { node, connection, beganUs, endedUs, maxConsumed, quota, peak, answers, logs } = worst;
   const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota of ${bytes(quota)}` : '';
   const amount = worst.isLeft
@@ -56,7 +58,7 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
     </p>
   ));
   return (
-    <Card title={`${name}: ${amount}`}>
+    <Card title={`${name}: ${amount}`} hint={scale}>
       <p class="soft">
         {node}, connection {connection}, from <TimeLink view={view} atUs={beganUs} /> for{' '}
         {span(endedUs - beganUs)}; {endOf(worst)}
@@ -127,7 +129,7 @@ function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Elemen
   });
   const tableOf = (label: string, rows: readonly StatementQuotaAction[]) => (
     <ScrollBox label={label}>
-      <Table columns={columns} rows={rows} rowProps={rowProps} />
+      <Table class="stack labelled" columns={columns} rows={rows} rowProps={rowProps} />
     </ScrollBox>
   );
   const earlier = actions.slice(0, -LAST_ACTIONS);

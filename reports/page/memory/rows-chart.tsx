@@ -17,7 +17,7 @@ import {
   verificationMarks,
 } from './memory-charts.ts';
 
-const NAME = 'Peak memory of each verification, by the rows of its table';
+const NAME = 'Peak memory of the query that sums all balances, by the rows of its table';
 /** Layout in pixels. Each threshold has a line of text above the marks. */
 const [LINE_HEIGHT, BOTTOM] = [14, 28];
 const VALUE_TICKS = 4;

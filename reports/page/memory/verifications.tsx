@@ -1,10 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { count } from '../../../base/counted.ts';
-import { totalOf } from '../../../checker/counters.ts';
-import { verificationEndings } from '../../../checker/quota/pressure-counts.ts';
 import { describeSize } from '../../../checker/rows/size.ts';
 import { drawnVerifications } from '../../drawing/verifications.ts';
+import { VERIFICATIONS_DRAWN } from '../../model/memory-report.ts';
 import { countersOf } from '../../model/result-counters.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { Run } from '../open-run.ts';
@@ -38,10 +36,7 @@ export function Verifications({ id, axis, report, view }: VerificationsProps): J
   const toUs = Math.min(view.whole.toUs, 1.04 * (spec?.atUs.at(-1) || view.whole.toUs));
   const own = useMemo(() => new View({ fromUs: 0, toUs }, view.cursor), [view]);
   if (spec === undefined) return null;
-  const { memory, size } = countersOf(report.summary);
-  const all = totalOf(verificationEndings(memory ?? {}));
-  const hint =
-    verifications.length < all && `${count(verifications.length)} of ${count(all)} drawn`;
+  const { size } = countersOf(report.summary);
   const hasRows = hasRowsAxis(verifications);
   const tools = AXES.map((name) => (
     <button key={name} type="button" aria-pressed={name === chosen} onClick={() => choose(name)}>
@@ -52,7 +47,7 @@ export function Verifications({ id, axis, report, view }: VerificationsProps): J
     <Card
       id={id}
       title="How large a table fits the memory quota"
-      hint={hint}
+      hint={`${verifications.length < VERIFICATIONS_DRAWN ? 'The chart has' : 'The chart has a sample of'} the executions of one query, and no other statement.`}
       tools={hasRows && tools}
     >
       {size && <p>{describeSize(size).join(' ')}</p>}

@@ -10,6 +10,7 @@ import {
   statementsInValue,
 } from '../../drawing/operations/context.ts';
 import { type ListedOperation, transferOf } from '../../drawing/operations/listed.ts';
+import { formatPlace } from '../../html/moment-link.ts';
 import type { OperationReplay } from '../../model/attempt.ts';
 import type { AnsweredStatement, ReplayedOperation } from '../../model/history-excerpt.ts';
 import type { LogLine } from '../../model/run-report.ts';
@@ -53,6 +54,13 @@ export function OperationDetails({ run, one }: DetailsProps): JSX.Element {
       <h3>Faults while it ran</h3>
       <FaultLines faults={faultsMet(op, report.faults)} />
       <h3>Log lines</h3>
+      {log.logs.length > 0 && (
+        <p>
+          <a href={formatPlace({ section: 'logs', moment: { atUs: op.completedAtUs } })}>
+            Show its end in the tab Logs
+          </a>
+        </p>
+      )}
       {own.map(logLine)}
       {own.length === 0 && (
         <p class="soft">

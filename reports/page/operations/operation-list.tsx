@@ -1,15 +1,14 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clockMs, span } from '../../../base/virtual-time.ts';
-import type { Op } from '../../../checker/history.ts';
 import { operationFilter } from '../../drawing/operations/filter.ts';
 import { type ListedOperation, OUTCOMES } from '../../drawing/operations/listed.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
+import { LISTS } from '../parts/list-state.ts';
 import { useObserved } from '../parts/observable.ts';
 import { SearchField } from '../parts/search-field.tsx';
-import { SEARCH } from '../parts/tabs.ts';
 import { OperationDetails } from './operation-details.tsx';
 
 interface OperationListProps {
@@ -25,14 +24,7 @@ const PAGE = 50;
 const EXAMPLES = '#478, acc7, key 3, client 12, start_ts 6199705601, 0:01:11, or any word';
 
 export function OperationList({ run, all, extent }: OperationListProps): JSX.Element {
-  const search = useObserved(SEARCH);
-  const [outcome, setOutcome] = useState<Op['outcome'] | undefined>(undefined);
-  // A link to an operation must show it, whatever was chosen before.
-  useLayoutEffect(() => {
-    const reset = (): void => setOutcome(undefined);
-    addEventListener('hashchange', reset);
-    return () => removeEventListener('hashchange', reset);
-  }, []);
+  const { search = '', only: outcome } = useObserved(LISTS.operations);
   const matching = useMemo(() => all?.filter(operationFilter(search)) ?? [], [all, search]);
   const found = useMemo(
     () => (outcome ? matching.filter(({ op }) => op.outcome === outcome) : matching),
@@ -42,7 +34,7 @@ export function OperationList({ run, all, extent }: OperationListProps): JSX.Ele
     <button
       type="button"
       aria-pressed={outcome === kind}
-      onClick={() => setOutcome(outcome === kind ? undefined : (kind as Op['outcome']))}
+      onClick={() => LISTS.operations.set({ search, only: outcome === kind ? undefined : kind })}
     >
       {count(matching.reduce((sum, { op }) => sum + Number(op.outcome === kind), 0))} {label}
     </button>
@@ -60,7 +52,7 @@ export function OperationList({ run, all, extent }: OperationListProps): JSX.Ele
           things="operations"
           examples={EXAMPLES}
           value={search}
-          onSearch={(words) => SEARCH.set(words)}
+          onSearch={(words) => LISTS.operations.set({ search: words, only: outcome })}
         />
         {toggles}
       </div>
@@ -71,7 +63,9 @@ export function OperationList({ run, all, extent }: OperationListProps): JSX.Ele
 }
 
 function Rows({ run, found }: { run: Run; found: readonly ListedOperation[] }): JSX.Element {
-  const [from, setFrom] = useState(0);
+  const { open } = useObserved(LISTS.operations);
+  const opened = found.findIndex(({ op }) => String(op.index) === open);
+  const [from, setFrom] = useState(Math.max(0, opened - (opened % PAGE)));
   if (found.length === 0) return <p>No operation matches.</p>;
   const until = Math.min(found.length, from + PAGE);
   // A disabled button would lose the keyboard focus.
@@ -91,7 +85,12 @@ function Rows({ run, found }: { run: Run; found: readonly ListedOperation[] }): 
         ))}
       </div>
       {found.slice(from, until).map((one) => (
-        <Row key={one.op.index} run={run} one={one} opens={found.length === 1} />
+        <Row
+          key={one.op.index}
+          run={run}
+          one={one}
+          opens={found.length === 1 || one === found[opened]}
+        />
       ))}
       {found.length > PAGE && (
         <div class="filters">
@@ -109,11 +108,18 @@ function Rows({ run, found }: { run: Run; found: readonly ListedOperation[] }): 
 function Row({ run, one, opens }: { run: Run; one: ListedOperation; opens: boolean }): JSX.Element {
   const [isOpen, setOpen] = useState(opens);
   const { op, words, checks } = one;
+  const toggle = (isNowOpen: boolean): void => {
+    setOpen(isNowOpen);
+    const { open, ...list } = LISTS.operations.value;
+    const own = String(op.index);
+    if (isNowOpen && !opens) LISTS.operations.set({ ...list, open: own });
+    else if (!isNowOpen && open === own) LISTS.operations.set(list);
+  };
   return (
     <details
       class={checks.length > 0 ? 'operation affected' : 'operation'}
       open={isOpen}
-      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
+      onToggle={({ currentTarget }) => toggle(currentTarget.open)}
     >
       <summary class="operation-row">
         <b>#{op.index}</b> <span>{clockMs(op.invokedAtUs)}</span>{' '}

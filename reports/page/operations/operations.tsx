@@ -1,7 +1,9 @@
 /** The tab Operations: the history as a list, in which any transaction can be looked up. */
+
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
+import { evidenceByOperation } from '../../drawing/operations/context.ts';
 import { blamedOperations } from '../../drawing/operations/excerpt.ts';
 import { listed } from '../../drawing/operations/listed.ts';
 import type { HistoryExcerpt } from '../../model/history-excerpt.ts';
@@ -31,7 +33,8 @@ export function Operations(run: Run): JSX.Element {
   useEffect(() => show(unpack('operations') as Promise<HistoryExcerpt>), []);
   const all = useMemo(() => {
     const blamed = blamedOperations(run.report);
-    return shown?.operations.map((op) => listed(op, blamed.get(op.index)));
+    const evidence = evidenceByOperation(run.report);
+    return shown?.operations.map((op) => listed(op, blamed.get(op.index), evidence.get(op.index)));
   }, [shown]);
   const open = ({ currentTarget }: { currentTarget: HTMLInputElement }): void => {
     const files = [...(currentTarget.files ?? [])];

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
-import { describeDowntime } from '../../../checker/recovery/downtime-words.ts';
+import { describeDowntime, describeFaultKind } from '../../../checker/recovery/downtime-words.ts';
 import type { Downtime } from '../../../checker/recovery/summary.ts';
 import { ScrollBox } from './scroll-box.tsx';
 import { share } from './share.ts';
@@ -8,14 +8,14 @@ import { type Columns, Table } from './table.tsx';
 
 export const DOWNTIME_HINT =
   'The longest that a client waited to be served after each fault. ' +
-  'Faults on servers that overlap share their waits.';
+  'If faults overlapped, each of them is charged the whole wait.';
 
 const COLUMNS: Columns<Downtime> = [
-  ['fault', 'tight', ({ fault }) => fault],
+  ['fault', 'fault', ({ fault }) => describeFaultKind(fault)],
   ['typical', 'num tight', ({ typicalSeconds }) => describeDowntime(typicalSeconds)],
   ['worst', 'num tight', ({ worstSeconds }) => describeDowntime(worstSeconds)],
   ['faults', 'num', (row) => count(row.count)],
-  ['overlapped', 'num', ({ overlapped }) => count(overlapped)],
+  ['of those, with another fault', 'num', ({ overlapped }) => count(overlapped)],
 ];
 
 export function DowntimeTable({ rows }: { readonly rows: readonly Downtime[] }): JSX.Element {
@@ -25,7 +25,7 @@ export function DowntimeTable({ rows }: { readonly rows: readonly Downtime[] }):
   );
   return (
     <ScrollBox label="Downtime by kind of fault">
-      <Table columns={[...COLUMNS, ['', 'wide', bar]]} rows={rows} />
+      <Table class="stack labelled" columns={[...COLUMNS, ['', 'wide', bar]]} rows={rows} />
     </ScrollBox>
   );
 }

@@ -1,8 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { describeHarm } from '../../../rules/harm.ts';
+import { describeHarm } from '../../../rules/harm-words.ts';
 import { describeAffected, evidenceOfHarm } from '../../failures/describe.ts';
 import { describeNovelty, NEW } from '../../failures/novelty.ts';
+import { plainSentence } from '../../failures/tell.ts';
 import type { FailureGroup, HarmSummary, ShownFailure } from '../../model/failure-group.ts';
 import { formatShrunkSize } from '../../text/shrink-text.ts';
 import { formatDay } from '../../wording/dates.ts';
@@ -40,7 +41,7 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
     <article {...rest} class="failure">
       {standingOf(failure, earlierSoaks)}
       <div>
-        <h3>{asSentence(short(cause))}</h3>
+        <h3>{asSentence(short(plainSentence(cause)))}</h3>
         <Harms failure={failure} harms={harms.slice(0, 1)} links={links} />
         {explanationOf(failure)}
         <div class="next">
@@ -58,7 +59,9 @@ export function FailureItem(props: FailureItemProps): JSX.Element {
         {(details || shortCommand || lesser.length > 0) && (
           <details>
             <summary>
-              Details{lesser.length > 0 && `, and ${counted(lesser.length, 'lesser harm')}`}
+              Details
+              {lesser.length > 0 &&
+                `; it also led to ${lesser.map((one) => describeHarm(one)).join(', ')}`}
             </summary>
             <Harms failure={failure} harms={lesser} links={links} />
             {details}
@@ -118,9 +121,9 @@ function Harms({ failure, harms, links }: HarmsProps): JSX.Element {
     const others = count > seeds.length && ` and ${counted(count - seeds.length, 'other')}`;
     return (
       <li>
-        {asSentence(describeHarm(harm.harm, harm.isExpected))}
+        {asSentence(describeHarm(harm))}
         {seeds.length > 0 && [seeds.length === 1 ? ' in seed ' : ' in seeds ', named, others]}:{' '}
-        {short(evidenceOfHarm(harm, failure))}
+        {short(plainSentence(evidenceOfHarm(harm, failure)))}
         {affected && `; ${describeAffected(affected)}${count > 1 ? ` in seed ${seed}` : ''}`}
       </li>
     );

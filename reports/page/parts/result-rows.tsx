@@ -1,21 +1,13 @@
 import type { JSX } from 'preact';
 import type { ResultRow } from '../../../checker/rows/run-check.ts';
-import { IN_THE_REPORT } from '../../summary/situations.ts';
 import { signed } from '../../wording/wording.ts';
-import { Card } from './card.tsx';
 import { type Term, Terms } from './terms.tsx';
 
 /** The rows of a result, with their details. The verdict that opens a row has its colour. */
 export function ResultRows({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
   const terms = rows.map(({ name, verdict, lines, foldedAs, details = [] }): Term => {
     const [first, ...further] = lines.map((line, at) => (
-      <div>
-        {at === 0 && verdict ? (
-          <b class={verdict}>{signed(verdict, line)}</b>
-        ) : (
-          line.replace(IN_THE_REPORT, '')
-        )}{' '}
-      </div>
+      <div>{at === 0 && verdict ? <b class={verdict}>{signed(verdict, line)}</b> : line} </div>
     ));
     const rest = foldedAs ? (
       <details>
@@ -41,31 +33,18 @@ export function RowSigns({ rows }: { readonly rows: readonly ResultRow[] }): JSX
   return <p class="signs">{signs}</p>;
 }
 
-interface RemarksProps {
-  readonly rows: readonly ResultRow[];
-  /** Id of the tab that lists all that was not checked. */
-  readonly tabOfGaps: string;
-}
-
-/** The rows that no tile states, such as what was not checked. */
-export function Remarks({ rows, tabOfGaps }: RemarksProps): JSX.Element {
-  const others = rows.filter(({ name }) => name !== 'not checked');
-  const gaps = rows.find(({ name }) => name === 'not checked')?.lines.join('; ');
-  const listed = gaps?.endsWith(IN_THE_REPORT) && <a href={`#${tabOfGaps}`}>See all</a>;
+/** The rows that no tile states, and the link to what was tested. */
+export function Remarks({ rows }: { readonly rows: readonly ResultRow[] }): JSX.Element {
   return (
     <>
-      {others.length > 0 && (
-        <Card id="remarks" title="Remarks">
-          <ResultRows rows={others} />
-        </Card>
+      {rows.length > 0 && (
+        <div id="remarks" class="card">
+          <ResultRows rows={rows} />
+        </div>
       )}
-      {gaps && (
-        <Card id="not-checked" title="Not checked">
-          <p class="soft">
-            {gaps.replace(IN_THE_REPORT, '')}. {listed}
-          </p>
-        </Card>
-      )}
+      <p class="footnote">
+        <a href="#situations">What was tested, and what was not</a>
+      </p>
     </>
   );
 }

@@ -32,7 +32,7 @@ export function Shortcuts({ shortcuts }: { shortcuts: readonly Shortcut[] }): JS
   return (
     <>
       <button type="button" class="keys" onClick={open}>
-        Keys
+        Shortcuts
       </button>
       <dialog ref={dialog} aria-label="Keyboard shortcuts">
         <h2>Keyboard shortcuts</h2>

@@ -1,5 +1,8 @@
 /** Navigation between the tabs of a page. The fragment of the address names a tab or a section. */
+
 import type { ComponentChildren } from 'preact';
+import { formatPlace } from '../../html/moment-link.ts';
+import { listOf } from './list-state.ts';
 import { Observable } from './observable.ts';
 
 export interface Tab {
@@ -24,12 +27,10 @@ export const DESTINATION = new Observable<Destination | undefined>(undefined);
 /** Id of the open tab. */
 export const CURRENT_TAB = new Observable('');
 
-/** What the tab Operations looks up. It is part of the address, so that a link can set it. */
-export const SEARCH = new Observable('');
-
 /** Opens a tab or a section, and adds it to the browser's history. */
 export function goTo(id: string, focus?: string): void {
-  if (location.hash !== `#${id}`) history.pushState(null, '', `#${id}`);
+  const address = formatPlace({ section: id, ...listOf(id)?.value });
+  if (location.hash !== address) history.pushState(null, '', address);
   DESTINATION.set({ id, focus });
 }
 

@@ -6,7 +6,7 @@ import { type CheckRow, checkGroups } from '../../summary/check-groups.ts';
 import { describeCounts } from '../../summary/rule-counts.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
 import { describeExpected } from '../../wording/expected.ts';
-import { asSentence, short } from '../../wording/wording.ts';
+import { short } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
@@ -15,17 +15,16 @@ import { TimeLink } from '../time/time-link.tsx';
 
 /** Every check with its rule and the cases that it examined, and what no check covers. */
 export function Checks(run: Run & { readonly hasRows: boolean }): JSX.Element {
-  const { checks, notChecked, summary } = run.report;
+  const { checks, notChecked } = run.report;
   const isRunning = run.report.running !== undefined;
   const violated = checks.filter(({ verdict, expected }) => verdict === 'invalid' || expected);
   const others = checks.filter((check) => !violated.includes(check));
   return (
     <Card id="checks" title="Checks" hint={checkCounts(checks, isRunning)}>
-      {summary.verdict === 'valid' && <p id="shown">{asSentence(summary.cause)}.</p>}
       {run.hasRows && <ResultRows rows={rowsOfRun(run.report)} />}
       {violated.length > 0 && checkTable(violated, run)}
       <details open={violated.length === 0}>
-        <summary>{counted(others.length, 'check')} without a violation</summary>
+        <summary>{counted(others.length, 'check')} that did not fail</summary>
         {checkTable(others, run)}
       </details>
       {notChecked.length > 0 && (
@@ -59,7 +58,7 @@ function checkTable(checks: Run['report']['checks'], run: Run): JSX.Element {
         <tr>
           <th>result</th>
           <th>check</th>
-          <th>rule and finding</th>
+          <th>rule and result</th>
           <th class="num">examined</th>
         </tr>
       </thead>

@@ -4,7 +4,7 @@ import type { RunFiles } from '../../drawing/page-data.ts';
 import { describeLargest } from '../../wording/memory-words.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../wording/recovery.ts';
 import { wordingOf } from '../../wording/target-wording.ts';
-import { bytes, verificationRows } from '../../wording/wording.ts';
+import { bytes, describeOperations, verificationRows } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { FileLink } from '../parts/file-link.tsx';
@@ -40,23 +40,23 @@ export function Details({ report, files }: Run): JSX.Element {
 }
 
 function runFacts({ summary }: Report): Term[] {
-  const { ok, fail, info } = summary.operations;
-  const outcomes = `${count(fail)} fail (not applied), ${count(info)} info (outcome unknown)`;
   return [
     ['seed', summary.seed],
     ...wordingOf(summary).facts(summary),
-    ['workload', `${count(ok)} ok, ${outcomes}`],
+    ...wordingOf(summary).times(summary),
+    ['operations', describeOperations(summary)],
     ...verificationRows(summary),
     ['harness memory', bytes(summary.peakMemoryBytes)],
   ];
 }
 
-function clusterFacts({ summary: { cluster, memory }, nodes, memory: charted }: Report): Term[] {
+function clusterFacts({ summary, nodes }: Report): Term[] {
+  const { cluster, memory } = summary;
   const terms: Term[] = [['nodes', nodeCounts(nodes)]];
   if (cluster !== undefined) {
     const { elections, leaderTransfers, splits, merges, peerMoves } = cluster;
     terms.push(
-      ['leaders', `${count(elections)} elections, ${count(leaderTransfers)} transfers`],
+      ['leaders', `${count(elections)} elections, ${count(leaderTransfers)} leader transfers`],
       [
         'regions',
         `${count(splits)} splits, ${count(merges)} merges, ${count(peerMoves)} peer moves`,
@@ -68,9 +68,7 @@ function clusterFacts({ summary: { cluster, memory }, nodes, memory: charted }: 
   }
   // A quota of 0 means that this run tracked no memory.
   if (memory !== undefined && memory.quota !== 0) {
-    terms.push(['memory of one statement', describeLargest(memory)]);
-    const most = charted?.levels.reduce((peak, { consumed }) => Math.max(peak, consumed), 0);
-    if (most) terms.push(['of all on one node', `up to ${bytes(most)}`]);
+    terms.push(['memory of one statement', describeLargest(summary)]);
   }
   return terms;
 }

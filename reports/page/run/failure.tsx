@@ -31,7 +31,7 @@ export function Failure(run: Run): JSX.Element {
     <>
       <div class="tiles of-failure">
         {harm && (
-          <Tile label="Harm" value={<span id="harm">{harm}</span>} verdict={summary.verdict}>
+          <Tile label="Failure" value={<span id="harm">{harm}</span>} verdict={summary.verdict}>
             <RowSigns rows={rowsOfRun(report)} />
           </Tile>
         )}

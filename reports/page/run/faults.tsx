@@ -2,10 +2,12 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clock, span } from '../../../base/virtual-time.ts';
+import { state } from '../../../checker/figures/state.ts';
 import { countOthers } from '../../../checker/rows/faults.ts';
 import type { FaultRecord } from '../../../nemesis/faults/fault.ts';
 import { countsAsFault } from '../../../nemesis/faults/fault-kinds.ts';
-import { describeFault } from '../../wording/fault-words.ts';
+import { countersOf } from '../../model/result-counters.ts';
+import { describeFault, describeTarget } from '../../wording/fault-words.ts';
 import {
   describeSides,
   faultOf,
@@ -42,11 +44,11 @@ export function Faults({ report, view }: Run): JSX.Element {
         <FaultTable label={title} rows={some} view={view} />
       </details>
     );
-  const hint = rows.length === 0 ? 'none planned' : `${count(effective.length)} took effect`;
+  const hint = rows.length === 0 ? 'none planned' : state('faults', countersOf(report.summary));
   return (
     <Card id="faults" title="Faults" hint={hint}>
       {effective.length > 0 && <FaultTable label="Faults" rows={effective} view={view} />}
-      {folded(`${count(idle.length)} had no effect`, idle)}
+      {folded(state('idleFaults', countersOf(report.summary)), idle)}
       {folded(
         `${counted(countOthers(report.faults).pointsFired, 'fault point')} fired, in ${counted(points.length, 'period')}`,
         points,
@@ -77,7 +79,7 @@ function FaultTable({ label, rows, view }: FaultTableProps): JSX.Element {
   return (
     <>
       <ScrollBox label={label}>
-        <Table columns={columnsOn(view)} rows={shown} rowProps={rowProps} />
+        <Table class="stack labelled" columns={columnsOn(view)} rows={shown} rowProps={rowProps} />
       </ScrollBox>
       {shown.length < rows.length && (
         <button type="button" onClick={() => showAll(true)}>
@@ -108,7 +110,11 @@ function columnsOn(view: View): Columns<PlanOutcome> {
     ['for', 'num tight', (row) => span(faultOf(row).untilUs - faultOf(row).atUs)],
     ['nemesis', 'tight', (row) => faultOf(row).nemesis],
     ['fault', 'fault', (row) => describeFault(faultOf(row).fault, row.planned?.parameters)],
-    ['target', 'tight', ({ happened, planned }) => happened?.hit ?? planned?.target],
+    [
+      'target',
+      'tight',
+      ({ happened, planned }) => happened?.hit ?? (planned && describeTarget(planned)),
+    ],
     ['took effect', 'tight', ({ happened }) => (happened ? effectOf(happened) : 'not reached')],
     ['healed', 'tight', ({ happened }) => (happened ? yesNo(happened.healed) : '–')],
     [

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clockMs } from '../../../base/virtual-time.ts';
 import { describeLogExtent } from '../../html/log-extent.ts';
@@ -9,6 +9,7 @@ import { searchFor } from '../../wording/search.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { FileLink } from '../parts/file-link.tsx';
+import { LISTS } from '../parts/list-state.ts';
 import { LogText, unescaped } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { IS_PRINTING } from '../parts/printing.ts';
@@ -23,8 +24,7 @@ const MARGIN = 20;
 /** The logs of all nodes in order of time, scrolled to the cursor. */
 export function Logs(run: Run): JSX.Element {
   const { logs } = run.log;
-  const [words, setWords] = useState('');
-  const [node, setNode] = useState('');
+  const { search: words = '', only: node = '' } = useObserved(LISTS.logs);
   const nodes = useMemo(() => [...new Set(logs.map((line) => line.node))].sort(), [logs]);
   const found = useMemo(() => {
     const own = logs.filter((line) => node === '' || line.node === node);
@@ -34,13 +34,22 @@ export function Logs(run: Run): JSX.Element {
   const files = run.files?.logs ?? [];
   const tools = (
     <>
-      <select aria-label="Node" onChange={(event) => setNode(event.currentTarget.value)}>
+      <select
+        aria-label="Node"
+        value={node}
+        onChange={(event) => LISTS.logs.set({ search: words, only: event.currentTarget.value })}
+      >
         <option value="">all nodes</option>
         {nodes.map((name) => (
           <option key={name}>{name}</option>
         ))}
       </select>
-      <SearchField things="log lines" examples="connection or text" onSearch={setWords} />
+      <SearchField
+        things="log lines"
+        examples="connection or text"
+        value={words}
+        onSearch={(search) => LISTS.logs.set({ search, only: node })}
+      />
     </>
   );
   return (
@@ -88,7 +97,7 @@ function Lines({ report, view, lines, isSearched }: LinesProps): JSX.Element {
   const first = report.firstViolation;
   const before = first === undefined ? -1 : lines.filter((line) => line.atUs <= first.atUs).length;
   if (first !== undefined && before >= from && before <= until) {
-    const text = `${clockMs(first.atUs)} first violation (${first.check})`;
+    const text = `${clockMs(first.atUs)} the failure shows (${first.check})`;
     rows.splice(
       before - from,
       0,

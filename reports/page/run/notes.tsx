@@ -48,7 +48,11 @@ export function Notes({ report, shrunk }: Run): JSX.Element {
           It also fails with only {formatShrunkSize(shrunk)}. <ShrunkLink {...shrunk} />
         </p>
       )}
-      {defects.length > 0 && <p class="soft">This run has a seeded defect: {defects}</p>}
+      {defects.length > 0 && (
+        <p class="soft">
+          <code>--bug</code> has put a defect into the cluster on purpose: {defects}
+        </p>
+      )}
       {summary.isWavetankDefect && <Advice isWavetankDefect subject="the run" />}
       {!isFinding && <Consequences report={report} />}
     </div>

@@ -1,13 +1,12 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { busiest } from '../../drawing/page-data.ts';
-import { countersOf } from '../../model/result-counters.ts';
 import { tileRows } from '../../summary/result-tiles.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
+import { isLedger } from '../../summary/run-subjects.ts';
 import { Chart } from '../charts/chart.tsx';
 import { throughputChart } from '../charts/operation-charts.tsx';
 import { OperatorEndings } from '../findings/coverage-matrix.tsx';
-import { BreachEndings } from '../memory/endings.tsx';
 import { hasVerifications, Verifications } from '../memory/verifications.tsx';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
@@ -20,48 +19,33 @@ import { Notes } from './notes.tsx';
 
 const HEIGHT = 265;
 
-/** The first tab of a run without a failure: its tiles, one chart, and what it did not test. */
+/** The first tab of a run without a failure: its tiles and one chart. */
 export function Overview(run: Run): JSX.Element {
   const { report } = run;
-  const { summary, contract, commands } = report;
+  const { contract, commands } = report;
   // The chart of the verifications has the row about their size as its caption.
   const rows = rowsOfRun(report).filter(({ name }) => name !== 'size' || !hasVerifications(report));
-  const { tiles, remarks } = tileRows(rows, summary.counters);
-  const { breaches, verification } = countersOf(summary).memory ?? {};
+  const { tiles, remarks } = tileRows(rows);
   const [next] = commands;
   return (
     <>
       <ResultTiles tiles={tiles} />
       <Notes {...run} />
       <Findings {...run} />
-      <div class="columns">
-        <div>
-          {contract && isSearch(report) ? (
-            <OperatorEndings {...contract} />
-          ) : (
-            <MainChart {...run} />
-          )}
-          {next && (
-            <Card id="next" title={next.purpose}>
-              <CopyableCommand command={next.command} purpose="the next command" />
-            </Card>
-          )}
-        </div>
-        <div>
-          {breaches !== undefined && breaches.total > 0 && (
-            <BreachEndings breaches={breaches} ofVerification={verification?.total} />
-          )}
-          <Remarks rows={remarks} tabOfGaps="checks" />
-        </div>
-      </div>
+      {contract && isSearch(report) ? <OperatorEndings {...contract} /> : <MainChart {...run} />}
+      {next && (
+        <Card id="next" title={next.purpose}>
+          <CopyableCommand command={next.command} purpose="the next command" />
+        </Card>
+      )}
+      <Remarks rows={remarks} />
     </>
   );
 }
 
 /** In the ledger the search is one client of many, so its statements are not the main picture. */
 function isSearch({ summary, contract }: Run['report']): boolean {
-  const isLedger = countersOf(summary).memory?.verification !== undefined;
-  return !isLedger && (contract?.matrix.length ?? 0) > 0;
+  return !isLedger(summary) && (contract?.matrix.length ?? 0) > 0;
 }
 
 /** The ledger's verifications against their quota, or else the throughput. */

@@ -2,9 +2,8 @@ import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { span } from '../../../base/virtual-time.ts';
-import { downtimeIn } from '../../../checker/recovery/merged-downtime.ts';
 import type { LoadFigures, RecoveryPeriod } from '../../../checker/recovery/summary.ts';
-import { countersOf } from '../../model/result-counters.ts';
+import { downtimeOfRun } from '../../summary/run-subjects.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { DOWNTIME_HINT, DowntimeTable } from '../parts/downtime-table.tsx';
@@ -15,14 +14,13 @@ import { TimeLink } from '../time/time-link.tsx';
 const STYLES = { recovered: '', collapsed: 'invalid', 'not checked': 'unknown' };
 
 export function hasRecoverySection({ summary }: Run['report']): boolean {
-  return (countersOf(summary).faults?.downtime ?? summary.recovery) !== undefined;
+  return (downtimeOfRun(summary) ?? summary.recovery) !== undefined;
 }
 
 /** How long each kind of fault kept clients waiting, and whether their load came back. */
 export function Recovery({ report, view }: Run): JSX.Element {
   const { recovery: periods } = report.summary;
-  const { faults } = countersOf(report.summary);
-  const downtime = faults?.downtime && downtimeIn(faults.downtime);
+  const downtime = downtimeOfRun(report.summary);
   const columns: Columns<RecoveryPeriod> = [
     ['at', 'num', ({ at }) => <TimeLink view={view} atUs={at * SECOND_US} />],
     ['for', 'num tight', ({ at, until }) => span((until - at) * SECOND_US)],
@@ -46,7 +44,7 @@ export function Recovery({ report, view }: Run): JSX.Element {
             parentheses
           </summary>
           <ScrollBox label="Recovery">
-            <Table columns={columns} rows={periods} />
+            <Table class="stack labelled" columns={columns} rows={periods} />
           </ScrollBox>
         </details>
       )}

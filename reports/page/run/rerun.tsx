@@ -9,6 +9,7 @@ import { clock, clockMs } from '../../../base/virtual-time.ts';
 import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
 import type { PageData } from '../../drawing/page-data.ts';
 import type { Attempt, AttemptResult } from '../../model/attempt.ts';
+import { describeTarget, nounOfFault } from '../../wording/fault-words.ts';
 import { signed } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -78,7 +79,9 @@ function resultOf({ without, result }: Outcome, names: string[], hash: string): 
   );
 }
 
-function nameOf({ fault, target, parameters, atUs }: PlannedFault): string {
-  const { scheduler = target } = parameters;
-  return `${fault} ${scheduler} at ${clock(atUs)}`;
+function nameOf(planned: PlannedFault): string {
+  const { fault, parameters, atUs } = planned;
+  const { scheduler } = parameters;
+  const what = scheduler ?? `${nounOfFault(fault)} on ${describeTarget(planned)}`;
+  return `${what} at ${clock(atUs)}`;
 }

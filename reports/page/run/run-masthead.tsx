@@ -31,7 +31,7 @@ export function mastheadOf({ report, files }: Run): Omit<MastheadProps, 'shortcu
     suspect !== undefined && line(`suspect: ${suspect}`),
   ];
   const tested = [
-    `${asSentence(targetName(summary))} · ${lengthOfRun(summary).brief}`,
+    `${asSentence(targetName(summary))} · ${lengthOfRun(report, true)}`,
     base && describeCommits(base),
   ];
   // A run against a base is asked whether it has a regression, so that answer leads if it decides.
@@ -66,6 +66,6 @@ function describeSuccess(report: Run['report']): string {
     verdict === 'valid' ? name : [],
   );
   if (!passed.includes('money')) return NO_VIOLATION;
-  const memory = passed.includes('memory') ? ', and no quota breach caused a panic' : '';
+  const memory = passed.includes('memory') ? ', and no statement panicked' : '';
   return `money was conserved${memory}`;
 }

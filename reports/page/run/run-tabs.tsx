@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { toLanes } from '../../drawing/timeline-lanes.ts';
+import { situationsOfRun } from '../../summary/situations.ts';
 import { standingOf } from '../../summary/standing.ts';
 import { OperationCharts } from '../charts/operation-charts.tsx';
 import { Timeline } from '../charts/timeline.tsx';
@@ -11,6 +12,7 @@ import type { Run } from '../open-run.ts';
 import { Operations } from '../operations/operations.tsx';
 import { Card } from '../parts/card.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
+import { Situations } from '../parts/situations.tsx';
 import type { Tab } from '../parts/tabs.ts';
 import { type Term, Terms } from '../parts/terms.tsx';
 import { ZoomButtons } from '../time/zoom-buttons.tsx';
@@ -79,7 +81,15 @@ export function tabsOf(run: Run): (Tab | false)[] {
     clusterTab(run, isFailure),
     { id: 'operations', label: 'Operations', draw: () => <Operations {...run} /> },
     log.logs.length > 0 && { id: 'logs', label: 'Logs', draw: () => <Logs {...run} /> },
-    { id: 'checks', label: 'Checks', draw: () => <Checks {...run} hasRows={!isFailure} /> },
+    {
+      id: 'checks',
+      label: 'Checks',
+      sections: ['situations'],
+      draw: () => [
+        <Situations rows={situationsOfRun(report)} />,
+        <Checks {...run} hasRows={!isFailure} />,
+      ],
+    },
     {
       id: 'reproduce',
       label: 'Reproduce',

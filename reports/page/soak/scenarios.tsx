@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { count } from '../../../base/counted.ts';
+import { formatPlace } from '../../html/moment-link.ts';
 import type { ScenarioResult } from '../../model/scenario-result.ts';
 import type { SoakPageData } from '../../model/soak-page.ts';
-import { type ScenarioRow, scenarioRows } from '../../wording/scenario-rows.ts';
+import { BREACHES, type ScenarioRow, scenarioRows } from '../../wording/scenario-rows.ts';
 import { asSentence } from '../../wording/wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
@@ -10,6 +10,8 @@ import { type Columns, Table } from '../parts/table.tsx';
 
 interface Row extends ScenarioRow {
   readonly required: string;
+  /** As the table of seeds names it. */
+  readonly label: string;
   /** While the soak runs, a scenario that has not failed has no verdict yet. */
   readonly isPending: boolean;
 }
@@ -20,6 +22,7 @@ export function Scenarios({ scenarios, running }: SoakPageData): JSX.Element | n
   const rows = scenarios.flatMap((scenario) =>
     scenarioRows([scenario]).map((row) => ({
       ...row,
+      label: row.isCombination ? `${scenario.name} (${row.name})` : scenario.name,
       required: row.isCombination ? '' : describeRequired(scenario),
       isPending: running !== undefined && row.verdict !== 'invalid',
     })),
@@ -27,14 +30,14 @@ export function Scenarios({ scenarios, running }: SoakPageData): JSX.Element | n
   const columns = rows.some((row) => row.verification) ? WITH_VERIFICATION : COLUMNS;
   return (
     <Card id="scenarios" title="Scenarios">
-      <Table class="stack" columns={columns} rows={rows} />
+      <Table class="stack labelled" columns={columns} rows={rows} />
     </Card>
   );
 }
 
 function describeRequired({ required }: ScenarioResult): string {
-  const each = Object.entries(required).map(([name, times]) => `${name} (${count(times)})`);
-  return each.length === 0 ? '' : `Requires ${each.join(', ')}.`;
+  const names = Object.keys(required);
+  return names.length === 0 ? '' : `Requires ${names.join(', ')}.`;
 }
 
 const COLUMNS: Columns<Row> = [
@@ -52,14 +55,17 @@ const COLUMNS: Columns<Row> = [
       required && <div class="soft">{required}</div>,
     ],
   ],
-  ['seeds', 'num', ({ seeds }) => seeds],
-  ['operations', 'num', ({ operations }) => operations],
-  ['quota breaches', 'tight', ({ breaches }) => breaches],
+  [
+    'seeds',
+    'num',
+    ({ seeds, label }) => <a href={formatPlace({ section: 'finished', search: label })}>{seeds}</a>,
+  ],
+  [BREACHES, 'breaches', ({ breaches }) => breaches],
 ];
 
 const WITH_VERIFICATION: Columns<Row> = [
   ...COLUMNS.slice(0, 2),
   ['verification', 'tight', ({ verification }) => verification && <b>{verification}</b>],
-  ['peak', 'tight', ({ peak }) => peak && `peak ${peak}`],
+  ['peak', 'tight', ({ peak }) => peak],
   ...COLUMNS.slice(2),
 ];

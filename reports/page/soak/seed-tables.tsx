@@ -1,11 +1,12 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
-import { span } from '../../../base/virtual-time.ts';
+import { parsePlace } from '../../html/moment-link.ts';
 import type { PageCase, PageSeed, RunningSeed, SoakPageData } from '../../model/soak-page.ts';
 import { searchFor } from '../../wording/search.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
+import { applyPlace, LISTS } from '../parts/list-state.ts';
 import { useObserved } from '../parts/observable.ts';
 import { IS_PRINTING } from '../parts/printing.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -28,17 +29,13 @@ const CASE_COLUMNS: Columns<PageCase> = [
   ['verdict', 'tight', ({ verdict }) => <Badge verdict={verdict} />],
   ['case', 'tight', ({ name }) => <b>{name}</b>],
   ['seeds', 'tight', ({ outcomes }) => outcomes],
-  [
-    'tested',
-    'wide',
-    ({ operations, faults, seconds }) =>
-      `${counted(operations, 'operation')} under ${counted(faults, 'fault')} in ${span(seconds * 1e6)}`,
-  ],
+  ['faults', 'wide', ({ faults }) => counted(faults, 'fault')],
 ];
 
 export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Element {
   const [verdict, setVerdict] = useState<PageSeed['verdict'] | undefined>(undefined);
-  const [words, setWords] = useState('');
+  const { search: words = '' } = useObserved(LISTS.finished);
+  useLayoutEffect(followSearch, []);
   const matches = searchFor(words);
   const matching = finished.filter(
     ({ report: _, ...seed }) =>
@@ -49,7 +46,12 @@ export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Ele
   const tools = (
     <>
       <VerdictFilter results={finished} chosen={verdict} onChoose={setVerdict} />
-      <SearchField things="seeds" examples="seed, harm, rule, nemesis, …" onSearch={setWords} />
+      <SearchField
+        things="seeds"
+        examples="seed, harm, rule, nemesis, …"
+        value={words}
+        onSearch={(search) => LISTS.finished.set({ search })}
+      />
     </>
   );
   const hint = `${count(shown.length)} of ${count(finished.length + seedsOmitted)} shown`;
@@ -67,17 +69,27 @@ export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Ele
   );
 }
 
+/** A link from the row of a scenario sets the search. */
+function followSearch(): void {
+  const read = (): void => applyPlace(parsePlace(location.hash));
+  read();
+  addEventListener('hashchange', read);
+}
+
 const SEED_COLUMNS: Columns<PageSeed> = [
   ['outcome', 'tight', ({ verdict, outcome }) => <Badge verdict={verdict} label={outcome} />],
   ['seed', 'num', ({ seed, report }) => (report ? <a href={report}>{seed}</a> : seed)],
   [
-    'case',
-    'tight',
-    (seed) => [seed.case, seed.scenario && <div class="soft">{seed.scenario}</div>],
+    'scenario or case',
+    'configuration',
+    (seed) =>
+      seed.scenario === undefined || seed.scenario === seed.case
+        ? seed.case
+        : [seed.scenario, <div class="soft">case {seed.case}</div>],
   ],
   ['target', 'tight', ({ target }) => target],
   [
-    'cause and nemeses',
+    'failure and nemeses',
     'wide',
     ({ cause, harms, nemeses }) => [
       harms && <div class="invalid">{harms}</div>,
@@ -90,7 +102,7 @@ const SEED_COLUMNS: Columns<PageSeed> = [
 export function RunningSeeds({ seeds }: { readonly seeds: readonly RunningSeed[] }): JSX.Element {
   return (
     <Card id="seeds" title="Running seeds">
-      <Table class="stack" columns={RUNNING_COLUMNS} rows={seeds} />
+      <Table class="stack labelled" columns={RUNNING_COLUMNS} rows={seeds} />
     </Card>
   );
 }
@@ -101,7 +113,7 @@ const RUNNING_COLUMNS: Columns<RunningSeed> = [
   ['virtual time', 'tight', ({ position }) => position],
   ['quota breaches', 'tight', ({ breaches }) => breaches],
   [
-    'violations',
+    'failures',
     'wide',
     ({ violations }) =>
       violations.length === 0 ? 'none' : violations.map((one) => <p class="invalid">{one}</p>),

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { describeHarm } from '../../../rules/harm.ts';
+import { describeHarm } from '../../../rules/harm-words.ts';
 import { describeExtent, leadingHarms } from '../../failures/describe.ts';
+import { plainSentence } from '../../failures/tell.ts';
 import type { FailureGroup } from '../../model/failure-group.ts';
 import type { IndexedRun, IndexedSoak } from '../../model/store-index.ts';
 import { type LatestResults, titleOf } from '../../store-index/latest.ts';
@@ -15,7 +16,7 @@ import { FailureItem } from '../parts/failure-item.tsx';
 
 /** The worst harm of the last night and since when it occurs, or else its verdict. */
 export function headlineOf({ harms, since, headline, verdict }: LatestResults): string {
-  const worst = leadingHarms(harms).map(({ harm, isExpected }) => describeHarm(harm, isExpected));
+  const worst = leadingHarms(harms).map((harm) => describeHarm(harm));
   if (worst.length === 0) return headline;
   return verdict === 'invalid'
     ? `${worst.join('; ')} since ${formatDay(since)}`
@@ -31,7 +32,7 @@ export function contextOf({ verdict, since, failures }: LatestResults, grid: Nig
   const commit = failures[0]?.knownSince ? failures[0].knownSince.commit : last?.commit;
   const valid = lastValidNight(grid, since);
   const before =
-    valid && `The last valid night was ${formatDay(valid.startedAt)}${at(valid.commit)}.`;
+    valid && `The last valid night began on ${formatMinute(valid.startedAt)}${at(valid.commit)}.`;
   const first = commit ? `at commit ${commit.slice(0, 8)}` : `on ${formatMinute(since)}`;
   return `First seen ${first}. ${before ?? ''}`;
 }
@@ -43,8 +44,9 @@ export function EarlierHarm({ harm, result }: OpenHarm): JSX.Element {
   const what = `${asSentence(describeExtent(harm))} on ${formatDay(result.startedAt)}`;
   return (
     <p id="earlier-harm" class="symptom">
-      <b class="invalid">Not tested again:</b> <a href={link || result.folder}>{what}</a>.{' '}
-      {asSentence(short(harm.cause))}.
+      <b class="invalid">An earlier failure, whose seed has not passed since:</b>{' '}
+      <a href={link || result.folder}>{what}</a>.{' '}
+      {harm.cause && `${asSentence(short(plainSentence(harm.cause)))}.`}
     </p>
   );
 }
@@ -86,7 +88,7 @@ function otherResult(result: IndexedRun | IndexedSoak): JSX.Element {
         <Badge verdict={result.verdict} />
       </div>
       <div>
-        <h3>{asSentence(short(result.cause))}</h3>
+        <h3>{asSentence(short(plainSentence(result.cause)))}</h3>
         <a href={link}>{titleOf(result)}</a>
       </div>
     </article>

@@ -24,6 +24,8 @@ export function Nights({ nights, rows }: NightGrid): JSX.Element {
       ))}
     </tr>
   ));
+  const isDaily =
+    new Set(nights.map(({ startedAt }) => formatDay(startedAt))).size === nights.length;
   const change = rows.some(({ changes }) => changes.length > 0) ? ', | the target changed' : '';
   return (
     <Card
@@ -36,7 +38,7 @@ export function Nights({ nights, rows }: NightGrid): JSX.Element {
           <thead>
             <tr>
               <td />
-              {nights.map(headingOf)}
+              {nights.map((night) => headingOf(night, isDaily))}
             </tr>
           </thead>
           <tbody>{lines}</tbody>
@@ -57,10 +59,12 @@ function targetsOf({ tested, changes, cells }: GridRow): string[] {
   ];
 }
 
-function headingOf({ startedAt, commit }: GridNight): JSX.Element {
+/** The day of the month, and the time if some day has several columns. */
+function headingOf({ startedAt, commit }: GridNight, isDaily: boolean): JSX.Element {
   return (
     <th scope="col" title={`${formatMinute(startedAt)} ${commit}`}>
       {new Date(startedAt).getUTCDate()}
+      {!isDaily && <div class="hour">{startedAt.slice(11, 16)}</div>}
     </th>
   );
 }

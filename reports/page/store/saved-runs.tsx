@@ -1,11 +1,13 @@
 /** The saved runs of a store: one by one, and grouped by the cause of their failure. */
+
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
 import type { VerdictKind } from '../../../checker/checker.ts';
-import { describeHarm } from '../../../rules/harm.ts';
+import { describeHarm } from '../../../rules/harm-words.ts';
 import type { StorePageData } from '../../drawing/page-data.ts';
+import { plainSentence } from '../../failures/tell.ts';
 import type { IndexedRun } from '../../model/store-index.ts';
 import { type Cause, causesOf, type FailedRuns } from '../../store-index/causes.ts';
 import { searchFor } from '../../wording/search.ts';
@@ -20,12 +22,8 @@ import { VerdictFilter } from '../parts/verdict-filter.tsx';
 export function Causes({ runs, soaks }: StorePageData): JSX.Element {
   const causes = causesOf(runs, soaks);
   return (
-    <Card
-      id="causes"
-      title="Failures by cause"
-      hint={`${count(causes.length)} distinct, of all nights`}
-    >
-      <ScrollBox label="Failures by cause">
+    <Card id="causes" title="Failures" hint={`${count(causes.length)} distinct, of all nights`}>
+      <ScrollBox label="Failures">
         <Table class="stack labelled" columns={CAUSE_COLUMNS} rows={causes} />
       </ScrollBox>
     </Card>
@@ -60,10 +58,25 @@ export function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
   );
 }
 
+export function Comparisons({ comparisons = [] }: StorePageData): JSX.Element | null {
+  if (comparisons.length === 0) return null;
+  return (
+    <Card id="comparisons" title="Comparisons">
+      {comparisons.map((link) => (
+        <p>
+          <a href={link}>{decodeURIComponent(link).replace(/^.*\/|_\w+\.html$/g, '')}</a>
+        </p>
+      ))}
+    </Card>
+  );
+}
+
 /** All that its row shows, and the harms and rules of its violations. */
 function textOf(run: IndexedRun): string {
   const { verdict, seed, tested, configuration, cause, name, soak, violations = [] } = run;
-  const harms = violations.map(({ harm, rule }) => `${harm ? describeHarm(harm) : ''} ${rule}`);
+  const harms = violations.map(
+    ({ harm, ...one }) => `${harm ? `${harm} ${describeHarm({ ...one, harm })}` : ''} ${one.rule}`,
+  );
   const place = [formatTime(run.startedAt), name, soak && `soak ${soak}`];
   return [verdict, `seed ${seed}`, run.case, tested, configuration, cause, ...place, ...harms].join(
     ' ',
@@ -86,15 +99,15 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
   ['target', 'configuration', (run) => run.tested],
   ['length', 'num tight', (run) => span(run.simulatedSeconds * 1e6)],
   ['wall', 'num tight', (run) => span(run.wallSeconds * 1e6)],
-  ['cause', 'wide cause', (run) => short(run.cause)],
+  ['result', 'wide cause', (run) => short(run.cause)],
 ];
 
 /** One row per cause, linked to the shortest run that has it. */
 const CAUSE_COLUMNS: Columns<Cause> = [
   ['verdict', 'tight', ({ latest }) => verdictOf(latest)],
   ['saved runs', 'num', (cause) => count(cause.count)],
-  ['harm', 'configuration', ({ harms }) => harms.map(({ harm }) => describeHarm(harm)).join(', ')],
-  ['cause', 'wide cause', causeCell],
+  ['harm', 'configuration', ({ harms }) => harms.map((harm) => describeHarm(harm)).join(', ')],
+  ['failure', 'wide cause', causeCell],
   ['latest', 'tight', ({ latest }) => formatTime(latest.startedAt)],
   ['first seen', 'tight', ({ first }) => [formatTime(first.startedAt), commitOf(first)]],
   ['last 14 days', 'tight', trend],
@@ -102,7 +115,7 @@ const CAUSE_COLUMNS: Columns<Cause> = [
 
 function causeCell({ sentence, smallest, latest, novelty }: Cause): JSX.Element {
   const { defects } = smallest ?? latest;
-  const cause = short(sentence);
+  const cause = short(plainSentence(sentence));
   return (
     <>
       {smallest ? linkTo(smallest, cause) : cause}

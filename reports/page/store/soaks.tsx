@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
-import { span } from '../../../base/virtual-time.ts';
 import type { IndexedSoak } from '../../model/store-index.ts';
 import { titleOf } from '../../store-index/latest.ts';
 import { formatMinute } from '../../wording/dates.ts';
+import { describeSoakTime } from '../../wording/target-wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Card } from '../parts/card.tsx';
 import { FailureItem } from '../parts/failure-item.tsx';
@@ -21,7 +21,7 @@ export function Soaks({ soaks }: { readonly soaks: readonly IndexedSoak[] }): JS
 function soakOf(soak: IndexedSoak): JSX.Element {
   const { verdict, name, startedAt, simulatedSeconds, wallSeconds, summary, folder } = soak;
   const outcomes = soak.outcomes.map(([outcome, n]) => `${count(n)} ${outcome}`).join(', ');
-  const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
+  const times = describeSoakTime({ simulatedSeconds, wallSeconds });
   return (
     <details class="soak">
       <summary>

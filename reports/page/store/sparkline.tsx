@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { formatFigure } from '../../comparison/comparison-words.ts';
-import type { IndexedSoak, TrendFigure, TrendNight } from '../../model/store-index.ts';
+import type { TrendFigure, TrendNight } from '../../model/store-index.ts';
 import { formatDay } from '../../wording/dates.ts';
 
 const WIDTH = 260;
@@ -12,26 +12,23 @@ const LABEL = 12;
 interface SparklineProps {
   readonly figure: TrendFigure;
   readonly nights: readonly TrendNight[];
-  /** They have the verdicts of the nights. */
-  readonly soaks: readonly IndexedSoak[];
 }
 
 /** One figure over the nights, with a band behind each invalid night. */
-export function Sparkline({ figure, nights, soaks }: SparklineProps): JSX.Element {
+export function Sparkline({ figure, nights }: SparklineProps): JSX.Element {
   const { name, unit, values } = figure;
   const most = Math.max(...values.map((value) => value ?? 0)) || 1;
   const step = WIDTH / nights.length;
-  const invalid = soaks.filter(({ verdict }) => verdict === 'invalid').map((soak) => soak.name);
   const bands = nights.map(
     (night, at) =>
-      invalid.includes(night.name) && <rect x={at * step} width={step} height={HEIGHT - MARGIN} />,
+      night.verdict === 'invalid' && <rect x={at * step} width={step} height={HEIGHT - MARGIN} />,
   );
   const points = nights.flatMap((night, at) => {
     const value = values[at] ?? null;
     if (value === null) return [];
     const y = HEIGHT - MARGIN - (value / most) * (HEIGHT - 2 * MARGIN);
     const isWorse = night.worse?.figures.some((one) => one.name === name) ?? false;
-    const text = formatFigure(value, unit) + (invalid.includes(night.name) ? ' (invalid)' : '');
+    const text = formatFigure(value, unit) + (night.verdict === 'invalid' ? ' (invalid)' : '');
     return { x: (at + 0.5) * step, y, night, isWorse, text };
   });
   const [first, last] = [nights[0], nights.at(-1)].map((one) => one && formatDay(one.startedAt));

@@ -1,16 +1,12 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import {
-  byWorsening,
   describeMatched,
   formatFigure,
-  MORE_SAMPLES,
+  ratioOf,
+  testedValues,
 } from '../../comparison/comparison-words.ts';
-import {
-  describeOtherFigures,
-  describeTrend,
-  describeWorseFigure,
-} from '../../comparison/trend-words.ts';
+import { describeTrend, describeWorseFigure } from '../../comparison/trend-words.ts';
 import type {
   IndexedSoak,
   NightlyTrend,
@@ -18,7 +14,7 @@ import type {
   TrendNight,
 } from '../../model/store-index.ts';
 import { jobOf } from '../../store-index/night-grid.ts';
-import { formatDay } from '../../wording/dates.ts';
+import { formatDay, formatMinute } from '../../wording/dates.ts';
 import { asSentence } from '../../wording/wording.ts';
 import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -40,19 +36,18 @@ export function Trends(props: TrendsProps): JSX.Element {
   return (
     <div id="trends">
       <p class="soft">
-        Scales begin at zero. A red band is an invalid night, and ▲ a figure that is clearly worse.
-        A night counts with its first 600 seeds.
+        A red band is a night on which that scenario failed, and ▲ a figure that got worse.
       </p>
-      {props.trends.map((trend, at) => trendOf(trend, titles[at] ?? '', props.soaks))}
+      {props.trends.map((trend, at) => trendOf(trend, titles[at] ?? ''))}
     </div>
   );
 }
 
-/** A tile for each figure that was clearly worse on the last night, and one line for the others. */
+/** A tile for each figure that was worse on the last night, or else one sentence. */
 export function ChangedFigures(
   props: TrendsProps & { readonly lastNight: readonly string[] },
 ): JSX.Element | null {
-  const { trends, soaks, lastNight } = props;
+  const { trends, lastNight } = props;
   if (trends.length === 0 || lastNight.length === 0) return null;
   const titles = titlesOf(props);
   const changes = trends.flatMap((trend, at) => {
@@ -60,25 +55,25 @@ export function ChangedFigures(
     if (last === undefined || !lastNight.includes(last.name)) return [];
     return (last.worse?.figures ?? []).map((figure) => ({ figure, trend, title: titles[at] }));
   });
-  changes.sort((a, b) => byWorsening(a.figure, b.figure));
+  changes.sort((a, b) => ratioOf(b.figure) - ratioOf(a.figure) || 0);
   const tiles = changes.slice(0, CHANGES_SHOWN).map(({ figure, trend, title }) => {
-    const { name, a, b, unit, since = figure.against } = figure;
+    const { name, unit, since } = figure;
+    const { a, b } = testedValues(figure);
     const series = trend.figures.find((one) => one.name === name);
     return (
       <Tile label={asSentence(name)} value={formatFigure(b, unit)} verdict="invalid">
-        clearly worse than {formatFigure(a, unit)} {since ? `on ${formatDay(since)}` : 'before'}
+        worse than {formatFigure(a, unit)} on {since ? formatDay(since) : 'the night before'}
         <p>{describeMatched(figure)}</p>
         <p>{title}</p>
-        {series && <Sparkline figure={series} nights={trend.nights} soaks={soaks} />}
+        {series && <Sparkline figure={series} nights={trend.nights} />}
       </Tile>
     );
   });
   const further = changes.length - tiles.length;
-  const others = [
-    ...(further > 0 ? [`${counted(further, 'further figure')} clearly worse`] : []),
-    ...describeOtherFigures(trends, lastNight),
-  ];
-  const line = changes.length === 0 ? describeTrend(trends, lastNight) : others.join('; ');
+  const line =
+    changes.length === 0
+      ? describeTrend(trends, lastNight)
+      : further > 0 && `${counted(further, 'further figure')} got worse`;
   return (
     <div id="changed-figures">
       <div class="tiles">{tiles}</div>
@@ -95,6 +90,7 @@ export function ChangedFigures(
 function titlesOf({ trends, soaks }: TrendsProps): string[] {
   const names = trends.map(({ nights }) => nights.at(-1)?.name);
   const jobs = trends.map(({ title }, at) => {
+    if (trends[at]?.nights[0]?.scenario !== undefined) return title;
     const soak = soaks.find(({ name }) => name === names[at]);
     return soak ? jobOf(soak) : `soak of ${title}`;
   });
@@ -103,28 +99,25 @@ function titlesOf({ trends, soaks }: TrendsProps): string[] {
   );
 }
 
-function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak[]): JSX.Element {
+function trendOf(trend: NightlyTrend, title: string): JSX.Element {
   const { nights, figures } = trend;
   const last = nights.at(-1);
   const marked = nights
     .flatMap((night) => (night.worse ? { night, ...night.worse } : []))
     .reverse();
   const extent = [nights[0], last].map((night?: TrendNight) => night && describeNight(night));
-  // By name, so that the downtimes of all faults stand together.
-  const sorted = figures.toSorted((a, b) => b.name.localeCompare(a.name));
-  const charts = sorted.map((figure) => (
+  const charts = figures.map((figure) => (
     <figure>
       <figcaption>
         {figure.name} <b>{formatFigure(figure.values.at(-1) ?? undefined, figure.unit)}</b>
       </figcaption>
-      <Sparkline figure={figure} nights={nights} soaks={soaks} />
+      <Sparkline figure={figure} nights={nights} />
     </figure>
   ));
   return (
-    <Card title={asSentence(title)} hint={counted(nights.length, 'night')}>
+    <Card title={title} hint={counted(nights.length, 'night')}>
       <p class="soft">From {extent.join(' to ')}</p>
-      {last && !last.worse && <p>The last night: {describeTrend([trend], [last.name])}.</p>}
-      {(last?.undecided?.length ?? 0) > 0 && <p class="soft">{MORE_SAMPLES}</p>}
+      {last && !last.worse && <p>{asSentence(describeTrend([trend], [last.name]))}.</p>}
       {marked.map(({ night, link, figures: worse }) => (
         <p class="worse-night">
           <b class="invalid">▲ worse</b> on <a href={link}>{describeNight(night)}</a>:{' '}
@@ -135,7 +128,7 @@ function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak
       <details>
         <summary>Values by night</summary>
         <ScrollBox label={`Values by night of ${title}`}>
-          <Table columns={valueColumns(nights)} rows={sorted} />
+          <Table columns={valueColumns(nights)} rows={figures} />
         </ScrollBox>
       </details>
     </Card>
@@ -145,7 +138,7 @@ function trendOf(trend: NightlyTrend, title: string, soaks: readonly IndexedSoak
 /** The latest night comes first, so that a phone shows it without scrolling. */
 function valueColumns(nights: readonly TrendNight[]): Columns<TrendFigure> {
   const ofNights: Columns<TrendFigure> = nights.map(({ startedAt }, at) => [
-    formatDay(startedAt),
+    formatMinute(startedAt),
     'num tight',
     ({ values, unit }) => formatFigure(values[at] ?? undefined, unit),
   ]);

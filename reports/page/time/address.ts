@@ -1,6 +1,8 @@
 /** Keeps the page's address and its view in step, so that the address is a link to the moment. */
+
 import { formatPlace, parsePlace } from '../../html/moment-link.ts';
-import { CURRENT_TAB, DESTINATION, SEARCH } from '../parts/tabs.ts';
+import { applyPlace, LISTS, listOf } from '../parts/list-state.ts';
+import { CURRENT_TAB, DESTINATION } from '../parts/tabs.ts';
 import type { View } from './view.ts';
 
 /** Browsers limit how often a page may change its address. */
@@ -14,7 +16,7 @@ export function linkTo(view: View, section = DESTINATION.value?.id ?? CURRENT_TA
     section,
     moment: cursor.value,
     range: isZoomed ? range.value : undefined,
-    search: section === 'operations' ? SEARCH.value : undefined,
+    ...listOf(section)?.value,
   });
   return location.href.replace(/#.*/, '') + fragment;
 }
@@ -22,15 +24,16 @@ export function linkTo(view: View, section = DESTINATION.value?.id ?? CURRENT_TA
 /** Applies the address to the view now, and each to the other whenever it changes. */
 export function followAddress(view: View): void {
   const read = (): void => {
-    const { moment, range, search } = parsePlace(location.hash);
-    if (search !== undefined) SEARCH.set(search);
+    const place = parsePlace(location.hash);
+    const { moment, range } = place;
+    applyPlace(place);
     if (moment !== undefined || range !== undefined) view.show(range ?? view.whole);
     if (moment !== undefined) view.moveTo(moment.atUs, moment.event);
   };
   let timer: number | undefined;
   const write = (): void => {
     clearTimeout(timer);
-    timer = setTimeout(() => history.replaceState(history.state, '', linkTo(view)), WRITE_DELAY_MS);
+    timer = setTimeout(() => writeAddress(linkTo(view)), WRITE_DELAY_MS);
   };
   read();
   addEventListener('hashchange', () => {
@@ -38,7 +41,16 @@ export function followAddress(view: View): void {
     write();
   });
   DESTINATION.listen(write);
-  SEARCH.listen(write);
+  for (const list of Object.values(LISTS)) list.listen(write);
   view.cursor.listen(write);
   view.range.listen(write);
+}
+
+/** A new search is a step that Back undoes. Further typing belongs to the same step. */
+function writeAddress(address: string): void {
+  const [before, now] = [parsePlace(location.hash), parsePlace(new URL(address).hash)];
+  const [was = '', is = ''] = [before.search, now.search];
+  const isTyping = was !== '' && is !== '' && (is.startsWith(was) || was.startsWith(is));
+  if (was === is || isTyping) history.replaceState(history.state, '', address);
+  else history.pushState(null, '', address);
 }

@@ -243,7 +243,7 @@ export function requestArrow(one: StoreRequest, transaction?: string): SequenceA
     atUs,
     lane,
     to,
-    text: `${request.body.kind}${protocolOf(one)} ${subjectOf(one)}`,
+    text: `${request.body.kind}${protocolOf(one)} ${subjectOf(one)}${locksOnly(one) ? ', locks only' : ''}`,
     detail: detailOf(one),
     ...(transaction !== undefined && { transaction }),
     ...(response && { response }),
@@ -261,6 +261,11 @@ function protocolOf(one: StoreRequest): string {
       : [tryOnePc, secondaries !== undefined];
   if (isOnePhase) return ' (one-phase commit)';
   return isAsync ? ' (async commit)' : TWO_PHASE;
+}
+
+/** The rows that a transaction has only locked are prewritten too, and would seem to be written. */
+function locksOnly({ request: { body } }: StoreRequest): boolean {
+  return body.kind === 'prewrite' && body.mutations.every(({ op }) => op === 'lock');
 }
 
 function detailOf(one: StoreRequest): string {

@@ -119,7 +119,7 @@ describe('the progress of a soak', () => {
 
   test('shows how far a long seed has come, and its first violation once, when it happens', () => {
     expect(printed(false, longSeed).join('')).toBe(
-      '✗ seed 2: a crash or panic at 3:00:00.000: a session panicked\n' +
+      '✗ seed 2: a panic at 3:00:00.000: a session panicked\n' +
         '1/10 seeds · time left unknown · 1 running\n' +
         '  seed 2 · v8.5.0 50 % · ✗ invalid · 900 transfers · 10 breaches · kill tikv-1\n',
     );
@@ -127,7 +127,7 @@ describe('the progress of a soak', () => {
 
   test('calls no seed invalid before its comparison with a base', () => {
     const text = printed(false, longSeed, undefined, true).join('');
-    expect(text).toContain('to compare with the base: seed 2: a crash or panic');
+    expect(text).toContain('to compare with the base: seed 2: a panic');
     expect(text).not.toContain('✗');
   });
 

@@ -6,7 +6,7 @@ import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.
 import { abridged } from '../../../reports/terminal/abridge.ts';
 import { wrap } from '../../../reports/terminal/wrap.ts';
 import { signed } from '../../../reports/wording/wording.ts';
-import { describeHarm } from '../../../rules/harm.ts';
+import { describeHarm } from '../../../rules/harm-words.ts';
 import { partsOfRun, violationMark } from '../../run/progress.ts';
 import {
   ERASE_LINE,
@@ -168,7 +168,7 @@ class Lines implements SoakProgress {
   private sayFailure(result: SeedResult): void {
     const { seed, verdict, outcome, signature = '', violations = [], runDir, command } = result;
     const worst = harmsOfRun(violations).find(({ isExpected }) => !isExpected);
-    const what = `${signed(verdict, `seed ${seed}`)}: ${worst ? describeHarm(worst.harm) : outcome}`;
+    const what = `${signed(verdict, `seed ${seed}`)}: ${worst ? describeHarm(worst) : outcome}`;
     const key = `${signature} ${worst?.rule}`;
     const earlier = this.firstSeeds.get(key);
     if (signature !== '' && earlier === undefined) this.firstSeeds.set(key, seed);

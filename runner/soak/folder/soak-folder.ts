@@ -76,10 +76,12 @@ export class SoakFolder {
     {
       shard,
       digests,
+      isNight,
       tested = versions(),
     }: {
       readonly shard?: Shard | undefined;
       readonly digests?: Digests | undefined;
+      readonly isNight?: true | undefined;
       /** The versions with which its seeds run, if not those of this process. */
       readonly tested?: SoakRecord['versions'];
     } = {},
@@ -95,6 +97,7 @@ export class SoakFolder {
       seeds,
       project: process.cwd(),
       ...(shard === undefined ? {} : { shard }),
+      ...(isNight && { isNight }),
       ...(digests && { digests }),
     };
     claimFolder(place, `${JSON.stringify(RECORD_FORMAT.stamp(record), null, 2)}\n`);

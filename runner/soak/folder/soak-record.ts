@@ -39,6 +39,8 @@ export interface SoakRecord {
   readonly seeds: string;
   /** The shard that runs here; absent if all seeds do. */
   readonly shard?: Shard;
+  /** Present if `--night` has declared it a night. */
+  readonly isNight?: true;
   /** The digests of what it tests, by name; absent if its release recorded none. */
   readonly digests?: Digests;
 }

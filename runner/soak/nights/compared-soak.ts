@@ -1,8 +1,10 @@
 import { counted } from '../../../base/counted.ts';
 import { span } from '../../../base/virtual-time.ts';
-import type { ComparedResult, SetupEntry } from '../../../reports/comparison/compare.ts';
+import type { ComparedResult } from '../../../reports/comparison/compare.ts';
+import type { SetupEntry } from '../../../reports/comparison/compare-setups.ts';
 import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
 import type { FailureGroup } from '../../../reports/model/failure-group.ts';
+import type { CombinationResult } from '../../../reports/model/scenario-result.ts';
 import { describeFaultPlan, entriesOfSettings, entriesOfVersions } from '../../compare/setup.ts';
 import { isCodeFile, labelOf } from '../../settings/case-name.ts';
 import { printed } from '../../settings/replay-command.ts';
@@ -10,6 +12,7 @@ import { SETTING_LIST } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
 import type { SoakFolder } from '../folder/soak-folder.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
+import { describeSeeds } from '../folder/soak-seeds.ts';
 import { type Entry, entriesOf, labelOfEntry } from '../scenarios/planned.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
 import { caseOf } from '../summary/soak-totals.ts';
@@ -32,10 +35,15 @@ export function comparedSoak(
     entry === undefined || scenarios?.includes(entry.scenario.name) === true;
   return {
     kind: 'soak',
-    side: { folder, verdict: report.verdict, title },
+    side: {
+      folder,
+      verdict: entry ? (resultOf(entry, report)?.verdict ?? 'unknown') : report.verdict,
+      title,
+    },
+    scenarios: entry ? undefined : report.scenarios,
     setup: [
       ...entriesOfVersions(report.target, versions),
-      { name: 'seeds', value: seeds },
+      { name: 'seeds', value: describeSeeds(seeds).replace('seeds ', '') },
       ...setupOfPlan(plan),
     ],
     ...conditionsOf(plan),
@@ -44,6 +52,14 @@ export function comparedSoak(
     expected: report.expectedViolations ?? [],
     runs,
   };
+}
+
+export function resultOf(
+  { scenario, seeds }: Entry,
+  { scenarios = [] }: SoakReport,
+): CombinationResult | undefined {
+  const own = scenarios.find(({ name }) => name === scenario.name);
+  return own?.combinations.find(({ range }) => range === seeds);
 }
 
 function testedBy({
@@ -126,10 +142,7 @@ function setupOfPlan(plan: SoakPlan): SetupEntry[] {
     { name: 'check-determinism', value: checkDeterminism ? 'on' : '' },
     { name: 'application', value: JSON.stringify(application) ?? '' },
     ...entriesOf(plan).flatMap((entry) =>
-      setupOfPlan(entry.plan).map(({ name, value }) => ({
-        name: `${labelOfEntry(entry)}: ${name}`,
-        value,
-      })),
+      setupOfPlan(entry.plan).map(({ name, value }) => ({ name, value, of: labelOfEntry(entry) })),
     ),
   ];
 }

@@ -1,7 +1,7 @@
 /** Compares a night with earlier ones: what is clearly worse, and what cannot be told. */
 import { type ComparedResult, compareResults } from '../../../reports/comparison/compare.ts';
 import { SIGNIFICANCE } from '../../../reports/comparison/compare-figures.ts';
-import { byWorsening, isUndecided } from '../../../reports/comparison/comparison-words.ts';
+import { isUndecided } from '../../../reports/comparison/comparison-words.ts';
 import type { ComparedFigure, ResultComparison } from '../../../reports/model/comparison.ts';
 
 /** A lucky night must not make the next one look bad. */
@@ -12,12 +12,8 @@ export interface NightStanding {
   readonly step: readonly ComparedFigure[];
   /** The other figures that are worse than on the oldest night. */
   readonly drift: readonly ComparedFigure[];
-  /** Those for which a regression is neither shown nor ruled out, the most suspicious first. */
-  readonly undecided: readonly ComparedFigure[];
-  /** The number of all other figures. */
-  readonly notWorse: number;
-  /** All figures as compared with the night just before. */
-  readonly recent: readonly ComparedFigure[];
+  /** Whether a regression of every other figure is ruled out. */
+  readonly isDecided: boolean;
   /** The comparison that shows the step, or else the drift. */
   readonly evidence: ResultComparison;
 }
@@ -45,13 +41,10 @@ export function standingOf(
   const drift = without(distant ? worseIn(distant) : [], step);
   // A figure that this night lacks may be missing because of a regression, so it counts too.
   const others = without([...recent.figures, ...(distant?.figures ?? [])], [...step, ...drift]);
-  const undecided = distinct(others.filter(isUndecided).sort(byWorsening));
   return {
     step,
     drift,
-    undecided,
-    notWorse: distinct(others).length - undecided.length,
-    recent: recent.figures,
+    isDecided: recent.figures.length > 0 && !others.some(isUndecided),
     evidence: step.length === 0 && distant ? distant : recent,
   };
 }
@@ -69,8 +62,4 @@ function without(
   others: readonly ComparedFigure[],
 ): ComparedFigure[] {
   return figures.filter(({ name }) => !others.some((other) => other.name === name));
-}
-
-function distinct(figures: readonly ComparedFigure[]): ComparedFigure[] {
-  return figures.filter(({ name }, at) => figures.findIndex((one) => one.name === name) === at);
 }

@@ -5,12 +5,10 @@ import { cached } from '../../../base/cached.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { ALL_CASES } from '../../../cases/index.ts';
 import { NameCounts } from '../../../checker/counters.ts';
-import type { Figure } from '../../../checker/figures.ts';
-import {
-  figuresOf,
-  type SampledRun,
-  valueOfFigure,
-} from '../../../reports/comparison/sampled-run.ts';
+import type { Figure } from '../../../checker/figures/compared.ts';
+import { figuresOf } from '../../../checker/figures/compared.ts';
+import { type SampledRun, valueOfFigure } from '../../../reports/comparison/sampled-run.ts';
+import { countersOf } from '../../../reports/model/result-counters.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
 import { SOAK_FILES, type SoakFolder } from '../folder/soak-folder.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
@@ -48,7 +46,7 @@ export function sampledSeeds(
     runs.push({
       seed: entry?.plan.swarm.fixedSeed ?? seed,
       case: group,
-      figures: figuresOf(counters),
+      figures: figuresOf(countersOf({ counters })),
     });
     if (runs.length >= limit) break;
   }

@@ -2,10 +2,12 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { countBreaches } from '../../../checker/quota/breach-counts.ts';
+import { nightGrid } from '../../../reports/store-index/night-grid.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { measuredSeeds, type SampleBuild } from '../../../testing/samples/sample-measured.ts';
 import { saveNight } from '../../../testing/samples/saved-night.ts';
+import { scriptedSoak } from '../../../testing/samples/scenario-soak.ts';
+import { readStore } from '../results-folder/read-store.ts';
 import { readTrends } from './trends.ts';
 
 let home = '';
@@ -37,7 +39,7 @@ test('of 30 nights with a step on the 20th, that one and the last are marked', (
   const pages = readdirSync(join(out, 'compare')).map((name) => name.replace(/_\w+\.html$/, ''));
   expect(pages).toEqual(expect.arrayContaining(['ledger-19_ledger-20', 'ledger-1_ledger-30']));
   const [{ figures = [] } = {}] = readTrends(out, () => '');
-  expect(figures.map(({ values }) => values.length)).toEqual(new Array(7).fill(30));
+  expect(figures.map(({ values }) => values.length)).toEqual(new Array(6).fill(30));
 });
 
 test('the night after a lucky one is not marked', () => {
@@ -56,15 +58,17 @@ test('soaks of another case have a trend of their own', () => {
 
 test('the overview of a night ends with one line about the trend', async () => {
   night(1, {}, 2);
-  expect(await lastLine()).toBe('trend: no earlier night has figures of the same set-up');
+  expect(await lastLine()).toBe('trend: no earlier night has the same set-up');
   night(2);
-  expect(await lastLine()).toBe('trend: too few samples to compare 7 figures');
+  expect(await lastLine()).toBe(
+    'trend: too few seeds to compare speed and memory with earlier nights',
+  );
   rmSync(join(out, 'soak/ledger-1'), { recursive: true });
   night(3);
-  expect(await lastLine()).toBe('trend: no figure is clearly worse than on the nights before');
+  expect(await lastLine()).toBe('trend: speed and memory are no worse than on the nights before');
   night(4, { downtime: 2 });
   expect(await lastLine()).toMatch(
-    /^trend: worse than the nights before: downtime when TiKV was killed, 1\d\S* s on 2026-11-03 → \d\d\S* s in ledger-4$/,
+    /^trend: worse than before: mean downtime when a server fails, 1\d\S* s → \d\d\S* s in ledger-4$/,
   );
 });
 
@@ -73,26 +77,45 @@ test('a downtime that grows by 20 % a night is worse than on the oldest night', 
     saveNight(out, day, measuredSeeds(1000, 10, { downtime: 1.2 ** (day - 1) }));
   }
   expect(worseNights()).toEqual(['ledger-14']);
-  expect(await lastLine()).toContain(
-    'trend: worse than the oldest night: downtime when TiKV was killed, 15.5 s → 2 min 45 s since 2026-11-01',
+  expect(await lastLine()).toMatch(
+    /^trend: worse than before: mean downtime when a server fails, \S+ s → 2 min \d+ s since 2026-11-01/,
   );
 });
 
-test('panics that rise in soaks of one seed are named beside decided figures', async () => {
-  for (const [nth, panicked] of [0, 0, 24, 24].entries()) {
-    const day = nth + 1;
-    const breaches = { ...countBreaches([], []), total: 29, panicked };
-    const seeds = measuredSeeds(100 * day, 1).map((seed) => {
-      return { ...seed, counters: { ...seed.counters, memory: { breaches } } };
-    });
+test('the sentence clears only the soaks whose figures are decided', async () => {
+  for (const day of [1, 2]) {
     saveNight(out, day, measuredSeeds(1000 * day, 20), { case: 'all' });
-    saveNight(out, day, seeds);
-    if (panicked === 0) continue;
-    expect(await lastLine()).toBe(
-      'trend: too few samples to compare 10 figures, such as quota breaches that panicked, 0 % ' +
-        `on 2026-11-0${day === 3 ? 2 : 1} → 82.8 % in ledger-${day}; 7 are not clearly worse`,
-    );
+    saveNight(out, day, measuredSeeds(100 * day, 1));
   }
+  expect(await lastLine()).toBe(
+    'trend: speed and memory of all-2 are no worse than on the nights before',
+  );
+});
+
+test('each scenario has its own trend, its own red nights, and a column for each soak', async () => {
+  const config = 'scenarios:\n  a: { case: bank, runs: 1 }\n  b: { case: ledger, runs: 1 }\n';
+  for (const night of [1, 2, 3]) {
+    await scriptedSoak({
+      project: home,
+      config,
+      flags: { seeds: `${night}000..`, folder: join(out, `soak/night-${night}`) },
+      resultOf: ({ scenario }, seed) => ({
+        counters: measuredSeeds(Number(seed), 1)[0]?.counters ?? {},
+        ...(night === 2 &&
+          scenario.name === 'b' && { outcome: 'invalid', check: 'ledger.total-zero' }),
+      }),
+    });
+  }
+  const trends = readTrends(out, () => '');
+  expect(trends.map(({ title, nights }) => [title, ...nights.map((one) => one.verdict)])).toEqual([
+    ['a', 'valid', 'valid', 'valid'],
+    ['b', 'valid', 'invalid', 'valid'],
+  ]);
+  expect(nightGrid(readStore(out, [])).nights.map(({ verdict }) => verdict)).toEqual([
+    'valid',
+    'invalid',
+    'valid',
+  ]);
 });
 
 test('soaks with different fault plans have different set-ups, and no common trend', async () => {
@@ -107,7 +130,7 @@ test('soaks with different fault plans have different set-ups, and no common tre
     expect(await lastLine()).toContain('trend: no earlier night');
   }
   expect((await wavetankIn(home, 'report', 'a', 'b', '--no-open')).stdout).toMatch(
-    /set-up +fault plan: pause tikv-0 \(digest \w+\) → kill pd-leader/,
+    /set-up +fault plan:\s+pause tikv-0 \(digest \w+\) → kill pd-leader/,
   );
 });
 

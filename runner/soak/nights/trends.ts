@@ -4,22 +4,21 @@ import { basename } from 'node:path';
 import { cached } from '../../../base/cached.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { COMPARED_FIGURES } from '../../../checker/figures/compared.ts';
 import type { ComparedResult } from '../../../reports/comparison/compare.ts';
 import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
 import { typicalFigures } from '../../../reports/comparison/typical-value.ts';
-import type { ComparedFigure, ResultComparison } from '../../../reports/model/comparison.ts';
-import type { NightlyTrend, TrendNight, WorseFigure } from '../../../reports/model/store-index.ts';
+import type { ResultComparison } from '../../../reports/model/comparison.ts';
+import type { NightlyTrend, TrendNight } from '../../../reports/model/store-index.ts';
 import { SoakFolder } from '../folder/soak-folder.ts';
 import { type Entry, entriesOf, labelOfEntry } from '../scenarios/planned.ts';
 import { readSoakState } from '../state/soak-state.ts';
 import type { SoakReport } from '../summary/soak-report.ts';
-import { comparedSoak, loadKeyOf } from './compared-soak.ts';
+import { comparedSoak, loadKeyOf, resultOf } from './compared-soak.ts';
 import { NIGHTS_COMPARED, standingOf } from './night-standing.ts';
 import { isSampleOf, readFigures } from './soak-figures.ts';
 
 const NIGHTS_SHOWN = 30;
-/** The most frequent figures, beside those that were worse on some night. */
-const FIGURES_SHOWN = 12;
 
 interface Night {
   readonly folder: SoakFolder;
@@ -84,13 +83,8 @@ function nightOf({ folder, entry }: Sampled, { runs: all = [], report }: Figures
   const runs = scenario === undefined ? all : all.filter((run) => isSampleOf(scenario, run));
   if (runs.length === 0 || !report) return [];
   const result = comparedSoak(folder, report, runs, entry);
-  const version = entry ? versionOf(entry, report) : report.target;
+  const version = (entry && resultOf(entry, report)?.target) || report.target;
   return [{ folder, result, title: scenario ?? report.case, version, scenario }];
-}
-
-function versionOf({ scenario, seeds }: Entry, { scenarios = [], target }: SoakReport): string {
-  const own = scenarios.find(({ name }) => name === scenario.name);
-  return own?.combinations.find(({ range }) => range === seeds)?.target || target;
 }
 
 /** @param all oldest first */
@@ -105,21 +99,19 @@ function trendOf(
     return {
       name: basename(path),
       startedAt: record.startedAt,
+      verdict: night.result.side.verdict,
       version: night.version,
       ...(night.scenario !== undefined && { scenario: night.scenario }),
       ...(commit !== undefined && { commit }),
       ...judged(night, all, linkOf),
     };
   });
-  const worse = new Set(nights.flatMap((night) => night.worse?.figures ?? []).map(nameOf));
   const values = shown.map(({ result }) => typicalFigures(result.runs));
-  const figures = [...groupBy(values.toReversed().flat(), nameOf).values()]
-    .filter(([{ name }], nth) => nth < FIGURES_SHOWN || worse.has(name))
-    .map(([{ name, unit }]) => ({
-      name,
-      unit,
-      values: values.map((own) => own.find((one) => one.name === name)?.value ?? null),
-    }));
+  const figures = COMPARED_FIGURES.map(({ name, unit }) => ({
+    name,
+    unit,
+    values: values.map((own) => own.get(name) ?? null),
+  })).filter((figure) => figure.values.some((value) => value !== null));
   return { title: shown.at(-1)?.title ?? '', nights, figures };
 }
 
@@ -131,27 +123,17 @@ function judged(
   night: Night,
   all: readonly Night[],
   linkOf: (comparison: ResultComparison) => string,
-): Pick<TrendNight, 'worse' | 'notWorse' | 'undecided'> {
+): Pick<TrendNight, 'worse' | 'isDecided'> {
   const before = all.slice(0, all.indexOf(night)).map(({ result }) => result);
   const [previous, ...earlier] = before.reverse();
-  if (previous === undefined) return { notWorse: 0 };
+  if (previous === undefined) return { isDecided: false };
   const oldest = night === all.at(-1) ? all.slice(-NIGHTS_SHOWN)[0] : undefined;
   const standing = standingOf(night.result, [previous, ...earlier], oldest?.result);
-  const { step, drift, notWorse, undecided, evidence } = standing;
+  const { step, drift, isDecided, evidence } = standing;
   const since = oldest?.folder.record.startedAt ?? '';
-  const against = all[all.indexOf(night) - 1]?.folder.record.startedAt ?? '';
-  const dated = (figure: ComparedFigure): WorseFigure => ({
-    ...figure,
-    against: standing.recent.includes(figure) ? against : since,
-  });
-  const figures = [...step.map(dated), ...drift.map((figure) => ({ ...figure, since }))];
+  const figures = [...step, ...drift.map((figure) => ({ ...figure, since }))];
   return {
-    notWorse,
-    ...(oldest && { undecided: undecided.map(dated) }),
+    isDecided,
     ...(figures.length > 0 && { worse: { figures, link: linkOf(evidence) } }),
   };
-}
-
-function nameOf({ name }: { readonly name: string }): string {
-  return name;
 }

@@ -1,9 +1,9 @@
 /** The reader of `summary.figures.json`. */
 import { ifPossible } from '../../../base/if-possible.ts';
-import { type Figure, samplesIn } from '../../../checker/figures.ts';
+import { COMPARED_FIGURES, type Figure } from '../../../checker/figures/compared.ts';
+import { samplesIn } from '../../../checker/histogram.ts';
 import type { SampledRun } from '../../../reports/comparison/sampled-run.ts';
 import { FileFormat } from '../../store/file-format.ts';
-import { figuresToFormat2 } from '../../store/upgrade/soak-figures.ts';
 
 export interface StoredFigure extends Omit<Figure, 'samples'> {
   /** In place of the samples of a share, a seed has the numbers of its zeros and its ones. */
@@ -17,7 +17,8 @@ interface FiguresFile {
   readonly seeds: readonly (readonly [seed: string, caseName: string, ...samples: number[][]])[];
 }
 
-export const FIGURES_FORMAT = new FileFormat<FiguresFile>({ 2: figuresToFormat2 });
+/** Format 2 renamed only figures that are no longer compared. */
+export const FIGURES_FORMAT = new FileFormat<FiguresFile>({ 2: (file: object) => file });
 
 /** Undefined if the file is missing or damaged. */
 export function readSoakFigures(path: string): SampledRun[] | undefined {
@@ -26,7 +27,8 @@ export function readSoakFigures(path: string): SampledRun[] | undefined {
     const figureOf = ([position = -1, ...samples]: readonly number[]): Figure[] => {
       const definition = file.figures[position];
       const isIntact = samples.length > 0 && samples.every(Number.isFinite);
-      if (definition === undefined || !isIntact) return [];
+      const isCompared = COMPARED_FIGURES.some(({ name }) => name === definition?.name);
+      if (definition === undefined || !isIntact || !isCompared) return [];
       const { isCounted, ...figure } = definition;
       const [zeros = 0, ones = 0] = samples;
       return [{ ...figure, samples: isCounted ? samplesIn({ 0: zeros, 1: ones }) : samples }];

@@ -17,6 +17,7 @@ import { labelOf, labelOfRun } from '../../settings/case-name.ts';
 import { signaturesOf } from '../../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../../store/run-folder.ts';
 import { latestReport, type RunStatus, readRunStatus } from '../../store/run-status.ts';
+import { nightStampOf } from '../folder/night-stamp.ts';
 import { SOAK_FILES, SoakFolder } from '../folder/soak-folder.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
 import { formatShard } from '../folder/soak-seeds.ts';
@@ -144,12 +145,12 @@ function reportSoFar(soak: SoakFolder): SoakReport | undefined {
 
 export function indexSoak(out: string, soak: SoakFolder, report = reportSoFar(soak)): IndexedSoak {
   const { path, record } = soak;
-  const { commit, ciRun } = record.versions;
+  const { commit } = record.versions;
   const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
   return {
     name: basename(path),
-    startedAt: record.startedAt,
+    ...nightStampOf(record),
     case: labelOf(record.plan.case),
     tested: report ? testedBySoak(report) : targetOfSoak(record.plan),
     outcomes,
@@ -164,7 +165,6 @@ export function indexSoak(out: string, soak: SoakFolder, report = reportSoFar(so
     ...(record.shard && { shard: formatShard(record.shard) }),
     runTimeUs: record.plan.swarm.runTime.toUs,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
-    ...(ciRun && { ciRun }),
     harms: report?.harms ?? [],
     failures: report?.failures.map((failure) => indexFailure(soak, failure)) ?? [],
     earlierSoaks: report?.earlierSoaks ?? 0,

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { renderAddedRun, renderStoreHtml } from '../../../reports/html/html.ts';
 import { linkTo } from '../../../reports/html/link.ts';
 import type { ResultComparison } from '../../../reports/model/comparison.ts';
-import { comparisonPage, comparisonPath } from '../../compare/comparison-page.ts';
+import { comparisonPage, comparisonPath, savedComparisons } from '../../compare/comparison-page.ts';
 import { appendOwn, claim, replaceFile } from '../../store/claim/own-files.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { FILES, runsIn } from '../../store/run-folder.ts';
@@ -28,7 +28,11 @@ export function writeIndex(
   let text: string;
   try {
     const trends = readTrends(out, (comparison) => writeComparison(out, comparison));
-    text = renderStoreHtml({ ...readStore(out, soaks), trends });
+    text = renderStoreHtml({
+      ...readStore(out, soaks),
+      trends,
+      comparisons: savedComparisons(out),
+    });
   } catch (error) {
     notify(
       `${path} could not be written: ${error instanceof Error ? error.message : String(error)}`,

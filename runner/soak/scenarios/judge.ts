@@ -1,17 +1,17 @@
 /**
  * The verdict of each scenario, which compares what the soak planned with what its seeds did. A
  * scenario is valid only if every combination has had its seeds or its time, if none of them
- * failed, and if each required situation arose in one of them.
+ * failed, and if each required situation arose in one of them. A soak without scenarios is judged
+ * as one scenario without a name.
  */
 
 import { sum } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
 import { addCounters } from '../../../checker/counters.ts';
+import type { RowCounters } from '../../../checker/figures/row-counters.ts';
+import { figureOf } from '../../../checker/figures/state.ts';
+import { countBreaches } from '../../../checker/quota/breach-counts.ts';
 import type { SizeCounters } from '../../../checker/quota/size-counts.ts';
-import type { FaultCounters } from '../../../checker/rows/faults.ts';
-import type { MemoryCounters } from '../../../checker/rows/memory.ts';
-import type { MoneyCounters } from '../../../checker/rows/money.ts';
-import type { WorkloadCounters } from '../../../checker/rows/workload.ts';
 import type { ScenarioResult, ScenarioTotals } from '../../../reports/model/scenario-result.ts';
 import { countSituations } from '../../../reports/summary/situations.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
@@ -32,7 +32,7 @@ import { type Tolerance, toleranceOf } from './tolerance.ts';
 import { CombinationTotals } from './totals.ts';
 
 export interface ScenarioEvidence {
-  readonly record: Pick<SoakRecord, 'plan' | 'shard'>;
+  readonly record: Pick<SoakRecord, 'plan' | 'shard' | 'seeds'>;
   /** By the index of each combination that has a result. */
   readonly totals: ReadonlyMap<number, CombinationTotals>;
   /** Why the soak did not get through its scenarios, such as `the soak was interrupted`. */
@@ -48,13 +48,21 @@ export interface ScenarioEvidence {
 export interface JudgedScenario {
   readonly result: ScenarioResult;
   readonly tolerance: Tolerance;
+  /** What it lacks of its plan; undefined if nothing. */
+  readonly lack: string | undefined;
 }
 
 /** A shard leaves out the scenarios of which it has no seed. */
 export function judgeScenarios(evidence: ScenarioEvidence): JudgedScenario[] {
-  const { plan, shard } = evidence.record;
+  const { plan, shard, seeds } = evidence.record;
+  if (plan.scenarios === undefined) {
+    // It needs no number of seeds, because `--for` may end it at any time.
+    const scenario = { name: '', required: plan.required ?? [], isTimed: true, combinations: [] };
+    const entry = { scenario, plan, seeds, values: {}, index: 0, intervals: [] };
+    return [judge(scenario, [entry], evidence)];
+  }
   const entries = entriesOf(plan).filter((entry) => countSeeds(entry, shard) > 0);
-  return (plan.scenarios ?? []).flatMap((scenario) => {
+  return plan.scenarios.flatMap((scenario) => {
     const own = entries.filter((entry) => entry.scenario === scenario);
     return own.length === 0 ? [] : judge(scenario, own, evidence);
   });
@@ -85,13 +93,13 @@ function judge(
   const run = advisedRunOf((entries[0] as Entry).plan);
   const lack =
     (isMatrix ? shortfallOfMatrix(entries, all, shortfalls, evidence) : shortfalls[0]) ??
-    describeMissingSituations(awaited, counts, run, provocationAsKeys);
+    describeMissingSituations(awaited, counts, run, scenario.name ? provocationAsKeys : undefined);
   const result = { name: scenario.name, ...resultOf(all, tolerance, lack), required, combinations };
   const { keptFailure } = scenario;
   const hasReturned = keptFailure && all.some(({ failedChecks }) => failedChecks.has(keptFailure));
-  if (!hasReturned) return { result, tolerance };
+  if (!hasReturned) return { result, tolerance, lack };
   const cause = 'the kept failure has returned';
-  return { result: { ...result, cause, hasReturned: true }, tolerance };
+  return { result: { ...result, cause, hasReturned: true }, tolerance, lack };
 }
 
 /** What a combination lacks of its plan; undefined if nothing. */
@@ -155,14 +163,6 @@ export function hasSuccessor(
   return order.slice(order.indexOf(entry) + 1).some(({ index }) => totals.has(index));
 }
 
-interface RowCounters {
-  readonly money?: MoneyCounters;
-  readonly workload?: WorkloadCounters;
-  readonly faults?: FaultCounters;
-  readonly memory?: MemoryCounters;
-  readonly size?: SizeCounters;
-}
-
 function resultOf(
   all: readonly CombinationTotals[],
   { exceeded }: Tolerance,
@@ -181,16 +181,15 @@ function resultOf(
     invalid === 0 && lack,
   ];
   const sums = addCounters(all.map(({ counters }) => counters.total)) as RowCounters;
-  const { total = 0, spilled = 0, cancelled = 0, panicked = 0 } = sums.memory?.breaches ?? {};
   return {
     verdict: invalid > 0 ? 'invalid' : isOpen ? 'unknown' : 'valid',
     cause: joined(causes, '; ') || `${counted(seeds, 'seed')} passed`,
     target: joinTargets(all.flatMap(({ targets }) => [...targets])),
     seeds,
     invalidSeeds: invalid,
-    operations: (sums.money?.transfers ?? 0) + (sums.workload?.operations ?? 0),
-    faults: sums.faults?.effective ?? 0,
-    breaches: { total, spilled, cancelled, panicked },
+    operations: figureOf('transfers', sums) + figureOf('operations', sums),
+    faults: figureOf('faults', sums),
+    breaches: sums.memory?.breaches ?? countBreaches([], []),
     ...(sums.size && { verification: verificationOf(sums.size) }),
     simulatedSeconds: sumOf(all, 'simulatedSeconds'),
   };

@@ -1,9 +1,11 @@
 import { cached } from '../../../base/cached.ts';
 import { NameCounts } from '../../../checker/counters.ts';
+import { figureOf } from '../../../checker/figures/state.ts';
 import { harmsOfRun } from '../../../reports/failures/of-run.ts';
+import { countersOf } from '../../../reports/model/result-counters.ts';
 import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.ts';
 import { shortened } from '../../../reports/terminal/terminal.ts';
-import { describeHarm } from '../../../rules/harm.ts';
+import { describeHarm } from '../../../rules/harm-words.ts';
 import { compareSeeds, type SeedResult } from '../folder/seed-result.ts';
 
 /** About a megabyte of the page. */
@@ -12,9 +14,7 @@ const SEEDS_LISTED = 5000;
 /** The totals of the seeds of one case. */
 export interface CaseTotals {
   readonly outcomes: NameCounts;
-  operations: number;
   faults: number;
-  seconds: number;
 }
 
 /** What the page of a soak says about a seed. */
@@ -39,16 +39,12 @@ export class SeedTable {
     const { seed, verdict, outcome, target = '', nemeses, runDir, reach, check } = result;
     const totals = cached(this.cases, reach?.case, noTotals);
     totals.outcomes.add(outcome);
-    totals.operations += reach?.operations ?? 0;
-    totals.faults += reach?.faults ?? 0;
-    totals.seconds += result.simulatedSeconds;
+    totals.faults += figureOf('faults', countersOf({ counters: result.counters ?? {} }));
     const listed = cached(this.byOutcome, outcome, () => []);
     if (listed.length >= SEEDS_LISTED) return;
     const cause = outcome === 'valid' ? '' : shortened(`${check}: ${result.cause}`);
     const harms = harmsOfRun(result.violations ?? [])
-      .map(
-        ({ harm, isExpected, rules }) => `${describeHarm(harm, isExpected)} (${rules.join(', ')})`,
-      )
+      .map((one) => `${describeHarm(one)} (${one.rules.join(', ')})`)
       .join(', ');
     const row = { seed, verdict, outcome, case: reach?.case, target, nemeses, cause, runDir };
     const { scenario } = result;
@@ -67,5 +63,5 @@ export class SeedTable {
 }
 
 function noTotals(): CaseTotals {
-  return { outcomes: new NameCounts(), operations: 0, faults: 0, seconds: 0 };
+  return { outcomes: new NameCounts(), faults: 0 };
 }

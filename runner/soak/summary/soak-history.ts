@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
-import { isSameNight, type NightStamp } from '../../../reports/failures/night.ts';
+import { isSameNight } from '../../../reports/failures/night.ts';
 import { describeNight, KnownFailures } from '../../../reports/failures/novelty.ts';
 import { plainSentence } from '../../../reports/failures/tell.ts';
 import type { FailureGroup, KnownSince } from '../../../reports/model/failure-group.ts';
@@ -10,6 +10,7 @@ import { oneLine } from '../../../reports/terminal/terminal.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import { NONE } from '../../settings/options.ts';
 import { entryOf } from '../../signatures/entry.ts';
+import { nightStampOf } from '../folder/night-stamp.ts';
 import { SoakFolder } from '../folder/soak-folder.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
 import { plansOf } from '../scenarios/planned.ts';
@@ -86,8 +87,7 @@ export function newInheritedIn(violations: readonly Violation[], history?: SoakH
 function isOfEarlierNight(earlier: SoakRecord, record: SoakRecord): boolean {
   const [before, now] = [seededDefectsOf(earlier), seededDefectsOf(record)];
   if (!before.every((name) => now.includes(name))) return false;
-  const timeOf = ({ startedAt, versions }: SoakRecord): NightStamp => ({ startedAt, ...versions });
-  return before.length < now.length || !isSameNight(timeOf(earlier), timeOf(record));
+  return before.length < now.length || !isSameNight(nightStampOf(earlier), nightStampOf(record));
 }
 
 /** CI has reported its failures, also those of a seeded defect, so it also reports their end. */

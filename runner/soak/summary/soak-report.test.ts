@@ -129,7 +129,7 @@ describe('the report of a soak', () => {
   test('lists tolerated seeds, but is unknown if interrupted or if no seed passed', () => {
     const results = outcomesOf('valid', 'unknown', 'valid', 'unknown');
     expect(sampleSoakReport(results, { maxUnknown: 50 })).toMatchObject({
-      cause: '2 valid, 0 invalid, 2 unknown (1 distinct cause); within the limit of 50% unknown',
+      cause: '2 valid, 0 invalid, 2 unknown (1 distinct failure); within the limit of 50% unknown',
       tolerance: { percent: 50, allowed: 2, seeds: ['2', '4'], exceeded: false },
     });
     const interrupted = sampleSoakReport(results, { maxUnknown: 50, ending: 'stopped' });

@@ -5,7 +5,7 @@ import { OUTCOMES, type SoakOutcome } from '../../../reports/model/soak-outcome.
 import { hasMetKnownPanic } from '../../../reports/wording/panics.ts';
 import { isFinal, type Reach, type SeedResult } from '../folder/seed-result.ts';
 import type { SoakPlan } from '../folder/soak-record.ts';
-import { entryOfSeed } from '../scenarios/planned.ts';
+import { entryOfSeed, labelOfEntry } from '../scenarios/planned.ts';
 import { CombinationTotals } from '../scenarios/totals.ts';
 import { ExampleSeeds } from './example-seeds.ts';
 import { ExpectedTotals } from './expected-findings.ts';
@@ -52,12 +52,12 @@ export class SoakSummary {
   readonly examples = new ExampleSeeds();
   readonly seedVerdicts = new SeedVerdicts();
   readonly table = new SeedTable();
-  /** By the index of each combination that has a result; empty without scenarios. */
+  /** By the index of each combination that has a result. A soak without scenarios has one. */
   readonly combinations = new Map<number, CombinationTotals>();
 
   constructor(
     results: Iterable<SeedResult> = [],
-    private readonly plan?: SoakPlan,
+    readonly plan?: SoakPlan,
   ) {
     for (const result of results) this.add(result);
   }
@@ -86,10 +86,9 @@ export class SoakSummary {
     this.reachability.add(result);
     this.expected.add(result);
     const entry = this.plan && entryOfSeed(this.plan, result.seed);
-    if (entry) cached(this.combinations, entry.index, () => new CombinationTotals()).add(result);
-    const named = entry ? { ...result, scenario: entry.scenario.name } : result;
-    this.examples.add(named);
-    this.table.add(named);
+    cached(this.combinations, entry?.index ?? 0, () => new CombinationTotals()).add(result);
+    this.examples.add(entry ? { ...result, scenario: entry.scenario.name } : result);
+    this.table.add(entry ? { ...result, scenario: labelOfEntry(entry) } : result);
   }
 
   private addReach({ case: name, ...counts }: Reach): void {

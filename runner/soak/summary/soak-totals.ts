@@ -1,9 +1,9 @@
 import { count, counted } from '../../../base/counted.ts';
-import { span } from '../../../base/virtual-time.ts';
 import { ALL_CASES } from '../../../cases/index.ts';
 import { neverRan } from '../../../reports/summary/run-warnings.ts';
 import { describeScenarios } from '../../../reports/wording/scenario-rows.ts';
 import { withDefects } from '../../../reports/wording/target-name.ts';
+import { describeSoakTime } from '../../../reports/wording/target-wording.ts';
 import { factor } from '../../../reports/wording/wording.ts';
 import { describeSeeds, isEndless } from '../folder/soak-seeds.ts';
 import type { SoakReport } from './soak-report.ts';
@@ -33,15 +33,15 @@ export function seedsOf({ seeds: { range } }: SoakReport): string {
   return describeSeeds(range);
 }
 
-/** `12 seeds, 70 h 10 min of virtual time in 8 h 00 min`. */
+/** `12 seeds, 70 h 10 min on the cluster's clock, 8 h 00 min of wall time`. */
 export function extentOf(report: SoakReport): string {
-  const { seeds, simulatedSeconds, wallSeconds } = report;
+  const { seeds } = report;
   const { done, endedEarly = 0 } = seeds;
   if (done === 0) return 'nothing was tested';
   // A seed that failed may have been killed before its final checks.
   const checks = seeds.outcomes.valid === done ? ', with all checks' : '';
   const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early${checks})` : '';
-  const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
+  const times = describeSoakTime(report);
   return `${counted(done, 'seed')}${early}, ${times}`;
 }
 
@@ -66,7 +66,7 @@ const ENDINGS = {
 
 /** The statistics of a soak, for the terminal, the page and the job summary. */
 export function summaryRows(report: SoakReport): Statistic[] {
-  const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
+  const { speedMedian, determinism, ending } = report;
   const { done, asked, range, outcomes } = report.seeds;
   const outOf = isEndless(range) || report.scenarios ? '' : ` of ${count(asked)} (${range})`;
   const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
@@ -80,13 +80,12 @@ export function summaryRows(report: SoakReport): Statistic[] {
     ],
     ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
     ...tolerated(report),
-    ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
+    ['time', `${describeSoakTime(report)}; ${speed}`],
     ...neverRanRows(report),
     ...reachabilityRows(report),
-    ...searched(report),
     ['nemeses', nemeses(report)],
     ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
-    ['bound', bound(report)],
+    ['failure rate', bound(report)],
   ];
 }
 
@@ -96,12 +95,11 @@ function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Statis
     return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
   }
   const { seeds, neverReached, neverFired, rarePaths, faultPoints } = reachability;
-  const { faultPairs, sqlCombinations } = reachability;
+  const { sqlCombinations } = reachability;
   const among = amongSeeds(seeds, done);
   return [
     ['never reached', `${missing(neverReached, rarePaths, 'rare path')}${among}`],
     ['never fired', `${missing(neverFired, faultPoints, 'fault point')}${among}`],
-    ...(faultPairs === undefined ? [] : [pairRow(faultPairs)]),
     ...(sqlCombinations === undefined ? [] : [sqlRow(sqlCombinations)]),
   ];
 }
@@ -109,16 +107,6 @@ function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Statis
 function sqlRow(combinations: Readonly<Record<string, number>>): Statistic {
   const missed = Object.keys(combinations).filter((name) => combinations[name] === 0);
   return ['SQL missed', missing(missed, combinations, 'operator edge case')];
-}
-
-/** How many pairs of an event and a second fault were reached, and after how many events. */
-function pairRow(faultPairs: Readonly<Record<string, number>>): Statistic {
-  const all = Object.keys(faultPairs);
-  const reached = all.filter((pair) => faultPairs[pair] !== 0);
-  const events = (pairs: string[]): number => new Set(pairs.map((pair) => pair.split(' ')[0])).size;
-  const pairs = `${count(reached.length)} of ${counted(all.length, 'pair')} reached`;
-  const after = `after ${count(events(reached))} of ${counted(events(all), 'event')}`;
-  return ['second faults', `${pairs}, ${after} (all in summary.json)`];
 }
 
 function missing(names: readonly string[], all: object, noun: string): string {
@@ -143,20 +131,6 @@ function tolerated({ tolerance }: SoakReport): Statistic[] {
   return [['unknown', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
 }
 
-/** Empty if no seed recorded these totals. */
-function searched({ searched }: SoakReport): Statistic[] {
-  if (searched === undefined) return [];
-  const { cases, operations, faults, events } = searched;
-  const names = Object.keys(cases);
-  if (names.length === 0) return [];
-  const load = `${counted(operations, 'operation')} and ${counted(faults, 'fault')}`;
-  const line = `${load} in ${counted(names.length, 'case')}`;
-  const kinds = Object.entries(events);
-  // Cluster events are not observable on real servers.
-  if (kinds.every(([, n]) => n === 0)) return [['searched', line]];
-  return [['searched', `${line}; ${kinds.map(([name, n]) => `${name} ${count(n)}`).join(', ')}`]];
-}
-
 function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
   const kinds = Object.entries(generated).sort(([, a], [, b]) => a - b);
   const without = `none in ${counted(none, 'seed')}`;
@@ -170,8 +144,8 @@ function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
 
 function bound({ bound: { judged, failures, rateBelow } }: SoakReport): string {
   if (judged === 0) return 'none: no seed was valid or invalid';
-  const seen = `${counted(failures, 'failure')} in ${count(judged)}`;
-  if (rateBelow === undefined) return `${seen}: ${percent(failures / judged)} of the seeds fail`;
+  const seen = `${count(failures)} of ${counted(judged, 'seed')} failed`;
+  if (rateBelow === undefined) return `${seen}, which is ${percent(failures / judged)}`;
   if (rateBelow >= 1) return `${seen}: too few seeds to bound the failure rate`;
   const missed = `a defect that affects 1 seed in ${count(RARE)} would be missed with probability`;
   return (

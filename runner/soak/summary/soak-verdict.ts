@@ -1,19 +1,17 @@
-/** The verdict of a soak: that of its worst seed, and at best unknown if planned work is missing. */
+/** The verdict of a soak: that of its worst scenario, and at best unknown if it did not finish. */
 
 import { sum } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
 import type { ScenarioResult } from '../../../reports/model/scenario-result.ts';
 import { OUTCOMES } from '../../../reports/model/soak-outcome.ts';
-import { countSituations } from '../../../reports/summary/situations.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
-import { describeIdleNemeses, describeMissingSituations } from '../../report/requirements.ts';
+import { type VerdictKind, worst } from '../../../rules/verdict.ts';
 import { EXIT } from '../../store/exit-code.ts';
 import { compareSeeds } from '../folder/seed-result.ts';
-import { exitCodeOfOutcome, verdictOfOutcome } from '../folder/soak-outcome.ts';
+import { exitCodeOfOutcome } from '../folder/soak-outcome.ts';
 import type { SoakRecord } from '../folder/soak-record.ts';
-import { advisedRunOf } from '../scenarios/advised-run.ts';
 import { type JudgedScenario, judgeScenarios } from '../scenarios/judge.ts';
-import { type Tolerance, toleranceOf } from '../scenarios/tolerance.ts';
+import type { Tolerance } from '../scenarios/tolerance.ts';
 import type { SoakEnd, SoakEnding } from './soak-end.ts';
 import type { SoakReport } from './soak-report.ts';
 
@@ -31,26 +29,38 @@ export function judgeSoak(
   maxUnknown: number | undefined,
 ): SoakVerdict {
   const { summary, ending, missing = [] } = end;
-  const judged =
-    record.plan.scenarios &&
-    judgeScenarios({
-      record,
-      totals: summary.combinations,
-      obstacle: obstacleOf(end),
-      lacksEvidence: ending === 'damaged' || missing.length > 0,
-      hasUnfinishedShard: end.missing !== undefined && ending !== 'complete',
-      maxUnknown,
-    });
-  const unknown = summary.unknownSeeds.toSorted(compareSeeds);
-  const ofFlag =
-    maxUnknown === undefined ? undefined : toleranceOf(unknown, summary.seeds, maxUnknown);
-  const tolerance = judged ? toleranceOfScenarios(judged, unknown) : ofFlag;
-  const scenarios = judged?.map(({ result }) => result);
-  const shortfall = scenarios ? openScenarios(scenarios) : unmetRequirements(record, end);
-  const ofSeeds = verdictOfSeeds(end, tolerance);
-  const isOpen = ofSeeds.verdict === 'valid' && shortfall !== '';
-  const verdict = isOpen ? ({ verdict: 'unknown', exitCode: EXIT.unknown } as const) : ofSeeds;
-  return { ...verdict, tolerance, scenarios, shortfall };
+  const obstacle = obstacleOf(end);
+  const judged = judgeScenarios({
+    record,
+    totals: summary.combinations,
+    obstacle,
+    lacksEvidence: ending === 'damaged' || missing.length > 0,
+    hasUnfinishedShard: end.missing !== undefined && ending !== 'complete',
+    maxUnknown,
+  });
+  const results = judged.map(({ result }) => result);
+  const isWhole = summary.seeds > 0 && !['stopped', 'damaged', 'failed'].includes(ending);
+  const verdict = results.map((one) => one.verdict).reduce(worst, isWhole ? 'valid' : 'unknown');
+  const common = { verdict, exitCode: exitCodeOf(verdict, end) };
+  const tolerance = toleranceOfScenarios(judged, summary.unknownSeeds.toSorted(compareSeeds));
+  if (record.plan.scenarios)
+    return { ...common, tolerance, scenarios: results, shortfall: openScenarios(results) };
+  const [only] = judged;
+  // The cause of the soak already has its obstacle, and a failure may have kept a nemesis idle.
+  const shortfall = obstacle === undefined && verdict === 'unknown' ? only?.lack : undefined;
+  return {
+    ...common,
+    tolerance: maxUnknown === undefined ? undefined : (tolerance ?? only?.tolerance),
+    scenarios: undefined,
+    shortfall: shortfall ?? '',
+  };
+}
+
+/** The worst seed decides, unless all that it lacks is a verdict. */
+function exitCodeOf(verdict: VerdictKind, { summary, ending }: SoakEnd): number {
+  const outcome = OUTCOMES.findLast((one) => summary.outcomes[one] > 0) ?? 'valid';
+  if (outcome !== 'valid' && outcome !== 'unknown') return exitCodeOfOutcome(outcome);
+  return ending === 'failed' ? EXIT.crashed : exitCodeOfOutcome(verdict);
 }
 
 const OBSTACLES: Readonly<Partial<Record<SoakEnding, string>>> = {
@@ -84,43 +94,13 @@ function openScenarios(scenarios: readonly ScenarioResult[]): string {
   return `scenario ${first.name}${others} unknown`;
 }
 
-/** A situation may have arisen, or a nemesis acted, in another shard, so the merge decides. */
-function unmetRequirements({ plan, shard }: SoakRecord, { summary }: SoakEnd): string {
-  const { required = [], requiredNemeses = [] } = plan;
-  if (shard !== undefined || required.length + requiredNemeses.length === 0) return '';
-  const { counters = {} } = summary.coverage.fields();
-  const { exercised } = summary.coverage;
-  const counts = countSituations({ counters, exercised, unexercised: [] });
-  // A seed that has failed may have ended before the turn of a nemesis.
-  const nemeses = summary.verdicts.invalid > 0 ? [] : requiredNemeses;
-  const situations = describeMissingSituations(required, counts, advisedRunOf(plan));
-  return joined([situations, describeIdleNemeses(nemeses, counters)], '; ');
-}
-
 /** @param causes the number of its distinct failures */
 export function causeOfSoak(end: SoakEnd, causes: number, judged: SoakVerdict): string {
   const ofSeeds = causeOfSeeds(end, causes, judged.tolerance);
   return joined([ofSeeds, end.summary.seeds > 0 && judged.shortfall], '; ');
 }
 
-/** The worst outcome decides; a soak that did not finish is at best unknown. */
-function verdictOfSeeds(
-  { summary, ending }: SoakEnd,
-  tolerance: Tolerance | undefined,
-): Pick<SoakReport, 'verdict' | 'exitCode'> {
-  const worst = OUTCOMES.findLast((outcome) => summary.outcomes[outcome] > 0) ?? 'valid';
-  const isTolerated = worst === 'unknown' && tolerance?.exceeded === false;
-  if (worst !== 'valid' && !isTolerated) {
-    return { verdict: verdictOfOutcome(worst), exitCode: exitCodeOfOutcome(worst) };
-  }
-  if (ending === 'failed') return { verdict: 'unknown', exitCode: EXIT.crashed };
-  if (ending === 'stopped' || ending === 'damaged' || summary.seeds === 0) {
-    return { verdict: 'unknown', exitCode: EXIT.unknown };
-  }
-  return { verdict: 'valid', exitCode: EXIT.valid };
-}
-
-/** `323 valid, 0 invalid, 3 unknown (2 distinct causes)`. */
+/** `323 valid, 0 invalid, 3 unknown (2 distinct failures)`. */
 function causeOfSeeds(end: SoakEnd, causes: number, tolerance: Tolerance | undefined): string {
   const { seeds, outcomes, verdicts, withNewerGenerator: newer } = end.summary;
   if (seeds === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
@@ -130,7 +110,7 @@ function causeOfSeeds(end: SoakEnd, causes: number, tolerance: Tolerance | undef
   const counts = [
     `${count(valid)} valid, ${count(failed)} invalid, ${count(unknown)} unknown`,
     errors > 0 && `, ${counted(errors, 'harness error')}`,
-    causes > 0 && ` (${counted(causes, 'distinct cause')})`,
+    causes > 0 && ` (${counted(causes, 'distinct failure')})`,
   ];
   const limit =
     tolerance !== undefined &&

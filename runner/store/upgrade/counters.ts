@@ -1,8 +1,8 @@
 /** Up to 0.7.0, a result had no counters but those of its `coverage`. */
 
+import type { RowCounters } from '../../../checker/figures/row-counters.ts';
 import { countDowntime } from '../../../checker/recovery/merged-downtime.ts';
 import type { Coverage } from '../../../reports/model/coverage.ts';
-import type { RowCounters } from '../../../reports/model/result-counters.ts';
 
 /** The code under which unexplained errors count if only their number was stored. */
 const UNRECORDED = 'unrecorded code';

@@ -6,7 +6,8 @@ import type { HarmSummary } from '../../../reports/model/failure-group.ts';
 import { countersOf } from '../../../reports/model/result-counters.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../../reports/model/shrink-report.ts';
-import { describeHarm, HARMS, type Harm, harmsData } from '../../../rules/harm.ts';
+import { HARMS, type Harm, harmsData } from '../../../rules/harm.ts';
+import { describeHarm } from '../../../rules/harm-words.ts';
 import type { ReplayAnswer } from '../../../runner/run/replay.ts';
 import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { RunFolder, runsIn } from '../../../runner/store/run-folder.ts';
@@ -134,7 +135,11 @@ async function requireHeadline({ project, soak, run, summary, findings }: Night)
   findings.require(3, worst === harm, `the run has ${worst}, and the soak ${harm}`);
   for (const [step, text] of Object.entries({ soak: soak.text, index: overview })) {
     const [line = ''] = text.split('\n');
-    findings.require(3, line.includes(describeHarm(harm)), `the ${step} begins with ${line}`);
+    findings.require(
+      3,
+      line.includes(describeHarm(soak.report.harms[0] as HarmSummary)),
+      `the ${step} begins with ${line}`,
+    );
   }
   const { same, outcome } = await project.json<ReplayAnswer>('replay', run);
   const ofWorstHarm = violations.filter((one) => one.harm === worstHarmOf(summary));
