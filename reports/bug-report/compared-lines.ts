@@ -4,6 +4,7 @@ import { count, counted } from '../../base/counted.ts';
 import type { BriefFinding, Rate } from '../../checker/contract/finding.ts';
 import { oneLine } from '../terminal/terminal.ts';
 
+const LINE_COLUMNS = 80;
 const RATE_COLUMNS = '30 of 30  '.length;
 
 export function comparedLines(findings: readonly BriefFinding[]): string[] {
@@ -11,7 +12,7 @@ export function comparedLines(findings: readonly BriefFinding[]): string[] {
   const others = findings.filter(({ isExpected }) => isExpected);
   return [
     ...(failing.length > 0 ? [columns('on build', 'on base', 'finding that fails the run')] : []),
-    ...failing.map(failingLine),
+    ...failing.flatMap(failingLines),
     ...(others.length > 0 ? [describeOthers(others, failing.length > 0)] : []),
   ];
 }
@@ -20,14 +21,18 @@ function columns(build: string, base: string, text: string): string {
   return build.padEnd(RATE_COLUMNS) + base.padEnd(RATE_COLUMNS) + text;
 }
 
-function failingLine({ signature, label }: BriefFinding): string {
+/** The remarks get a line of their own if they do not fit beside the signature. */
+function failingLines({ signature, label }: BriefFinding): string[] {
   const rateText = (rate?: Rate): string => (rate?.of ? `${rate.failed} of ${rate.of}` : '-');
   const remarks = [
     label?.name === 'regression' ? undefined : (label?.name ?? 'not compared'),
     label?.changedLine?.split('/').at(-1),
   ].filter(Boolean);
-  const text = oneLine(signature + (remarks.length > 0 ? ` (${remarks.join(', ')})` : ''));
-  return columns(rateText(label?.build), rateText(label?.base), text);
+  const line = columns(rateText(label?.build), rateText(label?.base), oneLine(signature));
+  if (remarks.length === 0) return [line];
+  const remark = oneLine(`(${remarks.join(', ')})`);
+  const whole = `${line} ${remark}`;
+  return whole.length <= LINE_COLUMNS ? [whole] : [line, columns('', '', remark)];
 }
 
 /** The first line of the result has counted the labels. */

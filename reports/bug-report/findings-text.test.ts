@@ -39,6 +39,18 @@ test('with a base, each finding that fails has a line, and all the others share 
   ]);
 });
 
+test('a changed line that does not fit stays in the column of its finding', () => {
+  const label = {
+    name: 'regression',
+    fails: true,
+    changedLine: 'hash_join_spill_helper.go:136',
+  } as const;
+  expect(findingsLines([labelled('leak: temporary files in HashJoin', label)]).slice(1)).toEqual([
+    '5 of 5    0 of 16   leak: temporary files in HashJoin',
+    '                    (hash_join_spill_helper.go:136)',
+  ]);
+});
+
 test('with --verbose, every finding has a line with its label', () => {
   const lines = findingsLines(COMPARED, true);
   expect(lines).toHaveLength(1 + COMPARED.length);
