@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 const FAILED = 'store/bank/20261226T062335Z-1';
 const VALID = 'store/ledger/20261226T062338Z-2';
 
-test('wavetank report starts the browser that BROWSER names, unless told not to', async () => {
+test('wavetank report starts the browser that BROWSER names, unless told not to or that is missing', async () => {
   const home = temporaryFolder();
   const at = (...path: string[]): string => join(home, ...path);
   cpSync(join(packageRoot(), 'testing/releases/0.2.0/kept'), at('store'), { recursive: true });
@@ -20,4 +20,11 @@ test('wavetank report starts the browser that BROWSER names, unless told not to'
   expect(await wavetankIn(home, 'report', VALID)).toMatchObject({ exitCode: 0, stderr: '' });
   const expected = `${pathToFileURL(at(VALID, 'report.html')).href}\n`;
   await expect.poll(() => readFileSync(at('opened'), 'utf8'), { timeout: 30_000 }).toBe(expected);
+  rmSync(at(VALID, 'report.html'));
+  vi.stubEnv('BROWSER', './no-such-browser');
+  expect(await wavetankIn(home, 'report', VALID)).toEqual({
+    exitCode: 0,
+    stdout: `report: ${VALID}/report.html`,
+    stderr: expect.stringContaining('the browser did not start'),
+  });
 });

@@ -122,7 +122,6 @@ describe('wavetank report', () => {
   it.each([
     [{ SSH_CONNECTION: '1' }, 'this terminal has no display'],
     [{ CI: 'true' }, 'no browser is started in CI'],
-    [{ BROWSER: './no-such-browser' }, 'the browser did not start'],
   ])('prints the path and exits 0 with %o', async (variables, reason) => {
     const unset = ['BROWSER', 'CI', 'DISPLAY', 'WAYLAND_DISPLAY', 'WSL_DISTRO_NAME'];
     for (const name of unset) vi.stubEnv(name, '');

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SeedResult } from '../../runner/soak/folder/seed-result.ts';
@@ -81,7 +81,8 @@ describe('merged shards form one soak', () => {
 
   test('even if the project folder differs between machines', () => {
     const own = { ...PLAN, case: 'chaos/jobs.ts' };
-    const command = 'wavetank run /machine/chaos/jobs.ts --seed=1';
+    const there = resolve('/machine/chaos/jobs.ts');
+    const command = `wavetank run ${there} --seed=1`;
     const runDir = join('runs', '1', 'jobs', '20260102T030405Z-1');
     const failed = sampleResult('1', { outcome: 'invalid', runDir, command });
     const shards = [
@@ -91,11 +92,11 @@ describe('merged shards form one soak', () => {
     const [first = ''] = shards;
     const record = join(first, 'soak.json');
     const started = JSON.parse(readFileSync(record, 'utf8'));
-    writeFileSync(record, JSON.stringify({ ...started, project: '/machine' }));
+    writeFileSync(record, JSON.stringify({ ...started, project: resolve('/machine') }));
     mkdirSync(join(first, runDir), { recursive: true });
     replaceFile(
       join(first, runDir, 'run.json'),
-      '{"schema":"wavetank.record/1","case":"/machine/chaos/jobs.ts"}',
+      JSON.stringify({ schema: 'wavetank.record/1', case: there }),
     );
     const { folder, end } = mergeSoaks(shards, out, undefined);
     const here = join(process.cwd(), 'chaos', 'jobs.ts');
