@@ -30,13 +30,15 @@ import { measureCommand } from './measured-command.ts';
 import { needsNoFault, runsOf, sampledRecipes } from './shrinking-sample.ts';
 
 const DEFECTS = 20;
-/** The budget is that of a soak. One job leaves a core to the baseline. */
-const SHRINK = ['shrink', '--budget=60s', '--jobs=1', '--json'];
+/** A budget is wall time, so it is long enough for a busy machine, and CPU time is measured. */
+const SHRINK = ['shrink', '--budget=4m', '--jobs=1', '--json'];
+/** What a soak allows for one failure. */
+const SOAK_BUDGET_SECONDS = 60;
 const CONFIG = 'harness.config.yaml';
 const OWN_CASE = 'tickets.mjs';
 
 interface Shrunk {
-  /** Wall time until the last smaller run was found; the whole time if it found none. */
+  /** The part of its CPU time, by the wall clock, until the last smaller run; all without one. */
   readonly seconds: number;
   /** Of the whole command, which then verifies that nothing more can be removed, and explains. */
   readonly cpuSeconds: number;
@@ -66,11 +68,13 @@ export async function shrinkingCost(program: string): Promise<Figures> {
   const figures = programs.flatMap((_, at) => {
     const name = at === 0 ? '' : 'baseline: ';
     const all = results.map(({ shrunk }) => shrunk[at] as Shrunk);
-    const faultless = calm.filter(({ shrunk }) => shrunk[at]?.report?.after.faults === 0);
+    const faultless = calm
+      .map(({ shrunk }) => shrunk[at] as Shrunk)
+      .filter(({ report, seconds }) => report?.after.faults === 0 && seconds < SOAK_BUDGET_SECONDS);
     return [
-      [`${name}median seconds to the smallest run`, median(all.map((one) => one.seconds))],
+      [`${name}median CPU seconds to the smallest run`, median(all.map((one) => one.seconds))],
       [`${name}median CPU seconds of the command`, median(all.map((one) => one.cpuSeconds))],
-      [`${name}ended without a fault`, faultless.length],
+      [`${name}without a fault within a soak's budget`, faultless.length],
     ];
   });
   return {
@@ -108,7 +112,8 @@ async function shrink(program: string, folder: string, keeps: boolean): Promise<
   const { stdout, cpuSeconds } = await measureCommand(program, args, folder, (text, seconds) => {
     if (/ s {2}fails with/.test(text)) smallerAt = seconds;
   });
-  const seconds = smallerAt ?? (performance.now() - startMs) / 1000;
+  const wallSeconds = (performance.now() - startMs) / 1000;
+  const seconds = (cpuSeconds * (smallerAt ?? wallSeconds)) / wallSeconds;
   return { seconds, cpuSeconds, report: stdout === '' ? undefined : JSON.parse(stdout) };
 }
 
@@ -137,5 +142,5 @@ async function keepsOwnCase(program: string): Promise<boolean> {
 
 function describe({ seconds, cpuSeconds, report }: Shrunk): string {
   const size = report ? `${formatRunSize(report.after)}; ${report.ending}` : 'no result';
-  return `${seconds.toFixed(1)} s, ${cpuSeconds.toFixed(1)} CPU s (${size})`;
+  return `${seconds.toFixed(1)} of ${cpuSeconds.toFixed(1)} CPU s (${size})`;
 }
