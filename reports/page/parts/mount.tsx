@@ -5,7 +5,12 @@ import { restorePosition } from './reload.ts';
  * Renders a page from its embedded data. `name` appears in the error message if the data cannot be
  * read, as in a truncated file or an old browser.
  */
-export async function mount<Data>(name: string, draw: (data: Data) => JSX.Element): Promise<void> {
+export function mount<Data>(name: string, draw: (data: Data) => JSX.Element): void {
+  // The browser's console shows a rejection.
+  void show(name, draw);
+}
+
+async function show<Data>(name: string, draw: (data: Data) => JSX.Element): Promise<void> {
   const place = document.getElementById('page');
   if (place === null) return;
   try {

@@ -170,7 +170,7 @@ export async function retrace(
   const found = isExplained
     ? undefined
     : (tracer?.conclude() ?? { retraced: { ops: [], steps: [], rows: [], ...(plan && { plan }) } });
-  cluster.stop();
+  await cluster.stop();
   const isUnexplained = tracer && found?.headline?.evidence?.kind !== 'cause';
   const cause = isUnexplained ? (earlier ?? failure.otherCause) : undefined;
   if (cause === undefined) return found;
