@@ -103,10 +103,9 @@ describe('with --verbose it', () => {
     expect(text).not.toContain('ledger.acked-visible');
   });
 
-  it('counts operations and faults', () => {
+  it('counts the operations of all clients', () => {
     const text = renderText(sampleReport({ verdict: 'valid' }), verbose);
     expect(text).toContain('642,113 succeeded, 1,841 failed, and 312 had an unknown outcome');
-    expect(text).toContain('16 took effect, 16 healed');
     expect(text).toContain('3.2 s (1,119×)');
   });
 

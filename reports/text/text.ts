@@ -1,7 +1,5 @@
 import { count } from '../../base/counted.ts';
 import { clockMs } from '../../base/virtual-time.ts';
-import type { FaultRecord } from '../../nemesis/faults/fault.ts';
-import { countsAsFault } from '../../nemesis/faults/fault-kinds.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { checkCounts } from '../summary/check-counts.ts';
@@ -9,7 +7,6 @@ import { fitted, joined, oneLine, painted, type TextOptions } from '../terminal/
 import { describeLargest } from '../wording/memory-words.ts';
 import { clusterFacts } from '../wording/real-cluster.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../wording/recovery.ts';
-import { describeLastNew } from '../wording/search-progress.ts';
 import { wordingOf } from '../wording/target-wording.ts';
 import {
   bytes,
@@ -18,7 +15,6 @@ import {
   failedLines,
   nameOfLine,
   VERDICT_SIGN,
-  verificationRows,
 } from '../wording/wording.ts';
 import { headlineLines } from './evidence-text.ts';
 import { resultLines } from './result-text.ts';
@@ -50,7 +46,6 @@ function detailsOf(report: RunReport, options: TextOptions): string {
   return joined(
     [
       counters(report),
-      describeLastNew(report.contract?.matrix),
       joined(failed),
       evidence,
       statements,
@@ -66,8 +61,6 @@ function counters(report: RunReport): string {
     ['seed', wordingOf(summary).seed(summary)],
     ...wordingOf(summary).times(summary),
     ['operations', describeOperations(summary)],
-    ...verificationRows(summary),
-    ['faults', faults(report.faults.filter(countsAsFault))],
     ...pointRows(report),
     ...clusterRows(summary.cluster),
     ...clusterFacts(summary.servers),
@@ -86,14 +79,6 @@ function inRows(label: string, names: readonly string[]): [string, string][] {
     rows.push([at === 0 ? label : '', names.slice(at, at + NAMES_PER_ROW).join(', ')]);
   }
   return rows;
-}
-
-function faults(records: readonly FaultRecord[]): string {
-  if (records.length === 0) return 'none';
-  const healed = records.filter((record) => record.healed).length;
-  const timed = records.filter(({ during }) => during).length;
-  const inside = timed > 0 ? ` (${timed} inside a commit or a spill)` : '';
-  return `${count(records.length)} took effect${inside}, ${count(healed)} healed`;
 }
 
 /** The fault points that were on, each with the number of times that it fired if known. */

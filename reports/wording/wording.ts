@@ -81,18 +81,6 @@ export function describeOperations({ operations: { ok, fail, info } }: RunSummar
   return `of all clients, ${count(ok)} succeeded, ${count(fail)} failed, and ${count(info)} had an unknown outcome`;
 }
 
-/** `40 returned a total, 1 ended by a fault or a memory limit`. "Failed" would suggest a wrong total. */
-export function describeVerifications({ ok, failed }: RunSummary['verifications']): string {
-  const errors = failed === 0 ? '' : `, ${count(failed)} ended by a fault or a memory limit`;
-  return `${count(ok)} returned a total${errors}`;
-}
-
-/** The row of verification counts; only the ledger has any. */
-export function verificationRows({ verifications }: RunSummary): [string, string][] {
-  const { ok, failed } = verifications;
-  return ok + failed === 0 ? [] : [['verifications', describeVerifications(verifications)]];
-}
-
 /** The finding of one or more checks that did not pass. */
 export interface CheckLine extends Pick<CheckResult, 'verdict' | 'cause' | 'atUs'> {
   readonly names: readonly string[];

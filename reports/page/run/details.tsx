@@ -4,7 +4,7 @@ import type { RunFiles } from '../../drawing/page-data.ts';
 import { describeLargest } from '../../wording/memory-words.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../wording/recovery.ts';
 import { wordingOf } from '../../wording/target-wording.ts';
-import { bytes, describeOperations, verificationRows } from '../../wording/wording.ts';
+import { bytes, describeOperations } from '../../wording/wording.ts';
 import type { Run } from '../open-run.ts';
 import { Card } from '../parts/card.tsx';
 import { FileLink } from '../parts/file-link.tsx';
@@ -45,7 +45,6 @@ function runFacts({ summary }: Report): Term[] {
     ...wordingOf(summary).facts(summary),
     ...wordingOf(summary).times(summary),
     ['operations', describeOperations(summary)],
-    ...verificationRows(summary),
     ['harness memory', bytes(summary.peakMemoryBytes)],
   ];
 }
