@@ -6,6 +6,7 @@ import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
 import type { ResultComparison } from '../../reports/model/comparison.ts';
+import { KNOWN_ISSUE } from '../../reports/wording/panics.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { inEachTab, openTab } from '../../testing/programs/open-tab.ts';
 import { shareBrowser } from '../../testing/programs/shared-browser.ts';
@@ -43,7 +44,7 @@ test('the index marks a worse night, and links to its comparison', async () => {
   for (const look of LOOKS) {
     await withPage(async (page) => {
       await page.goto(pathToFileURL(join(out, 'index.html')).href);
-      expect(await page.locator('#changed-figures').textContent()).toContain('clearly worse');
+      expect(await page.locator('#changed-figures').textContent()).toContain('worse than 46.4 s');
       await inEachTab(page, () => expectSound(page));
       await openTab(page, 'Trend');
       const marked = page.locator('.worse-night').first();
@@ -61,11 +62,12 @@ test('the index marks a worse night, and links to its comparison', async () => {
 test('the run that a cancellation names ends with the comparison of the two', async () => {
   const small = ['--scale=1/4096', '--accounts=400', '--transfers-per-second=4', '--seed=1'];
   const flags = [...small, '--ledger-age=30s', '--run-time=3m', '--nemesis=none', '--no-config'];
-  const next = ({ stdout }: { readonly stdout: string }): string[] =>
-    (stdout.split('wavetank ').at(-1) ?? '').split(' ');
-  const fixed = await wavetankIn(home, 'run', 'ledger', ...flags);
-  const panicked = await wavetankIn(home, ...next(fixed));
-  const { stdout } = await wavetankIn(home, ...next(panicked), '--json');
+  const commandFor = (purpose: string, { stdout }: { readonly stdout: string }): string[] =>
+    (/wavetank (.*)/.exec(stdout.split(purpose)[1] ?? '')?.[1] ?? '').split(' ');
+  const fixed = await wavetankIn(home, 'run', 'ledger', ...flags, '--verbose');
+  const panicked = await wavetankIn(home, ...commandFor(KNOWN_ISSUE.onItsVersion, fixed));
+  const compare = commandFor(KNOWN_ISSUE.withFixed, panicked);
+  const { stdout } = await wavetankIn(home, ...compare, '--json');
   const { setup, failures, page: path = '' } = JSON.parse(stdout) as ResultComparison;
   expect(setup[0]).toMatchObject({ name: 'version', b: 'simulated TiDB v8.5.0' });
   expect(failures).toMatchObject([{ change: 'disappeared', check: 'quota.no-panic' }]);

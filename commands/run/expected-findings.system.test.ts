@@ -130,7 +130,7 @@ test('money is not called conserved after an expected violation of the ledger', 
     check.name === 'ledger.total-zero' ? { ...check, expected } : check,
   );
   const text = renderText(report, { colour: false, verbose: true });
-  expect(text).toMatch(/^money +a wrong answer \(accepted\);/m);
+  expect(text).toMatch(/^money +a wrong answer \(accepted\)$/m);
   expect(text).not.toContain('conserved');
 });
 

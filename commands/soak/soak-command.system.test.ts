@@ -65,7 +65,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
-    expect(text).toMatch(/^✓ valid: soak of .*\n1 valid, 0 invalid, 0 unknown\n/);
+    expect(text).toMatch(/^✓ valid: soak of .*\nseeds: 1 valid, 0 invalid, 0 unknown\n/);
   });
 
   test('merged from shards has commands that work after the shards are gone', async () => {
@@ -78,7 +78,9 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     const page = readFileSync(join(folder, report), 'utf8');
     const data = dataOf(join(folder, report));
     expect(`${page}${data}${merge.stdout}`).not.toContain('shard-1');
-    const replay = JSON.parse(/"npx wavetank replay [^"]*"/.exec(data)?.[0] ?? '') as string;
+    const replay = JSON.parse(
+      /"npx wavetank replay (\\.|[^"\\])*"/.exec(data)?.[0] ?? '',
+    ) as string;
     const inShell = (command = '') => {
       const line = command.replace('npx wavetank', `'${process.execPath}' '${PROGRAM}'`);
       return execa('sh', ['-c', line], { cwd: folder, reject: false });
@@ -110,7 +112,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toMatch(/healing and checking the running seeds/);
     expect(stdout).toMatch(
-      /^\? unknown: [^\n]*\n1 valid, .*; the soak was interrupted\n.*\ntime +1 seed \(1 ended/s,
+      /^\? unknown: [^\n]*\nseeds: 1 valid, .*; the soak was interrupted\n.*\ntime +1 seed \(1 ended/s,
     );
     expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
     expect(exitCode).toBe(3);

@@ -137,10 +137,12 @@ describe('the report page', () => {
   it('names the first violation on the timeline and marks it in the log', async () => {
     await withPage(async (page) => {
       await open(page, sampleReport({ verdict: 'invalid' }));
-      expect(await page.getByText('first violation 0:37:12.123').isVisible()).toBe(true);
+      expect(await page.getByText('first sign of the failure 0:37:12.123').isVisible()).toBe(true);
       const mark = page.locator('#logs .here');
       await openTab(page, 'Logs');
-      expect(await mark.textContent()).toBe('0:37:12.123 first violation (ledger.sum-is-zero)');
+      expect(await mark.textContent()).toBe(
+        '0:37:12.123 first sign of the failure (ledger.sum-is-zero)',
+      );
       expect(await mark.isVisible()).toBe(true);
     });
   });

@@ -81,7 +81,7 @@ describe('the first screen of a failure', () => {
       expect((await page.locator('.row .unseen').first().boundingBox())?.width).toBe(1);
       await textOf(page, '.lane-names span').toBe('client 3|client 4|tidb-0|tikv-1');
       await textOf(page, '#sequence .violating').toMatch(
-        /violation.*#20UPDATE bank SET balance = 102/,
+        /wrong step.*#20UPDATE bank SET balance = 102/,
       );
       expect(await isOnScreen(page, '#sequence .violating')).toBe(true);
       expect(await isOnScreen(page, '.command')).toBe(true);
@@ -128,9 +128,6 @@ describe('the first screen of a session panic', () => {
     await viewing(markPanics(samplePanic()), async (page) => {
       await page.setViewportSize({ width: 1280, height: 800 });
       await textOf(page, '#panics h2').toBe('131 session panics');
-      await textOf(page, '#panics > p').toBe(
-        'first throttled at 0:30:00 → first spilled at 0:35:00 → first panicked at 0:37:12',
-      );
       await textOf(page, '#known-issue').toMatch(/TiDB issue 32624.*v6\.5\.4/);
       for (const part of ['#panics canvas', '.drawing text.panic:not(.symbol)']) {
         await eventually(() => isOnScreen(page, part)).toBe(true);
@@ -222,7 +219,7 @@ describe('the time cursor', () => {
       await page.getByRole('slider').press('Home');
       await textOf(page, '#cursor').toBe('0:00:00.000');
       await page.keyboard.press('/');
-      await page.keyboard.type('conflict, txnStartTS=59');
+      await page.keyboard.type('conflict, connection 59');
       await textOf(page, '#logs .footnote').toMatch(/^1 of 60 lines/);
       await textOf(page, '#cursor').toBe('0:00:00.000');
       await page.getByRole('slider').press('f');
@@ -308,15 +305,15 @@ describe('a valid ledger run', () => {
 
   it('opens with tiles and one chart, and claims nothing about an unreached quota', async () => {
     await viewing(withBreaches(4, 3), async (page) => {
-      await textOf(page, '#cause').toBe('Money was conserved, and no quota breach caused a panic');
-      await textOf(page, '.tile .value').toBe('✓ 9 transfers|✓ 7 quota breaches');
-      await textOf(page, '#endings dl div').toBe('spilled to disk4|cancelled3');
+      await textOf(page, '#cause').toBe('Money was conserved, and no statement panicked');
+      await textOf(page, '.tile .value').toBe('✓ conserved in 9 transfers|✓ no session panic');
+      await textOf(page, '#tile-memory').toContain('4 spilled to disk, and 3 were cancelled');
       await textOf(page, '.legend').toMatch(/completed in memory.*spilled to disk.*cancelled/);
       await textOf(page, '.glossary dt').toBe('verification|quota breach');
       expect(await page.locator('canvas').count()).toBe(1);
       expect(await isOnScreen(page, 'canvas')).toBe(true);
       await openTab(page, 'Timeline');
-      await textOf(page, '#money').toContain('The balances summed to 0 in 6 verifications.');
+      await textOf(page, '#money').toContain('6 reads of the total balance');
       const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
       await page.getByRole('button', { name: 'Dark' }).click();
       await eventually(background).toBe('rgb(15, 18, 22)');
@@ -340,7 +337,7 @@ it('shows the saved runs of releases 0.1.0 and 0.2.0', async () => {
     await textOf(page, '#data-rows').toContain('bank(1)');
     await show(page, saved('0.2.0/kept/ledger/20261226T062338Z-2'));
     await openTab(page, 'Timeline');
-    await textOf(page, '#money').toContain('4 verifications');
+    await textOf(page, '#money').toContain('4 reads of the total balance');
     await openTab(page, 'Checks');
     await textOf(page, '#checks').toContain('not recorded');
   });

@@ -1,3 +1,4 @@
+import { count } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { stateBreaches } from '../../checker/figures/state.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
@@ -16,12 +17,12 @@ import {
   outcomeOf,
 } from '../wording/reproduction-outcome.ts';
 import { SIMULATED_TIDB } from '../wording/target-wording.ts';
-import { describeVerifications, signed } from '../wording/wording.ts';
+import { signed } from '../wording/wording.ts';
 
 /** Table rows for a run that has a result. */
 const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
   cause: ({ cause }) => cause,
-  verifications: ({ verifications }) => describeVerifications(verifications),
+  verifications: ({ verifications }) => `${count(verifications.ok)} returned a total`,
   'peak memory': describePeakMemory,
   memory: (summary) => stateBreaches(countersOf(summary)),
   cost: costOf,

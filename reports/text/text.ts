@@ -43,15 +43,7 @@ function detailsOf(report: RunReport, options: TextOptions): string {
   const isApplication = report.headline?.evidence?.component === 'application';
   const statements =
     isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';
-  return joined(
-    [
-      counters(report),
-      joined(failed),
-      evidence,
-      statements,
-    ],
-    '\n\n',
-  );
+  return joined([counters(report), joined(failed), evidence, statements], '\n\n');
 }
 
 function counters(report: RunReport): string {

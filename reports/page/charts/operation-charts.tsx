@@ -32,7 +32,7 @@ export function OperationCharts({
         {isThinned(series) && (
           <span class="soft">
             {count(series.bucketDeltas.length)} of {count(series.bucketsMeasured)} measured points
-            shown, including every peak and all points around the first violation
+            shown, including every peak and all points around the failure
           </span>
         )}
       </div>

@@ -49,7 +49,7 @@ function ViolationLine(props: LineProps & { atUs: number }): JSX.Element | null 
     <g class="violation">
       <line x1={x} x2={x} y1={LINE_TOP} y2={height} stroke="var(--mark)" stroke-width={2} />
       <text x={rightHalf ? x - 6 : x + 6} y={29} text-anchor={rightHalf ? 'end' : 'start'}>
-        first violation {clockMs(atUs)}
+        first sign of the failure {clockMs(atUs)}
       </text>
     </g>
   );

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { state } from '../../../checker/figures/state.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
 import { rowsOfRun } from '../../summary/run-rows.ts';
 import { asSentence } from '../../wording/wording.ts';
@@ -23,8 +24,15 @@ export function Money(run: Run & { ledger: LedgerProgress }): JSX.Element {
 }
 
 function moneyResult(report: Run['report']): string {
-  const { lines = [], details = [] } = rowsOfRun(report).find(({ name }) => name === 'money') ?? {};
-  return asSentence([...lines, ...details].join('; '));
+  const row = rowsOfRun(report).find(({ name }) => name === 'money');
+  if (row !== undefined) return asSentence([...row.lines, ...(row.details ?? [])].join('; '));
+  // The runs of the first releases have no rows.
+  const money = {
+    transfers: 0,
+    otherOperations: 0,
+    verifications: report.summary.verifications.ok,
+  };
+  return asSentence(state('totals', { money }));
 }
 
 function progressChart({ atUs, transfers, verifications }: LedgerProgress): ChartSpec {

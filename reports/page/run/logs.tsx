@@ -97,7 +97,7 @@ function Lines({ report, view, lines, isSearched }: LinesProps): JSX.Element {
   const first = report.firstViolation;
   const before = first === undefined ? -1 : lines.filter((line) => line.atUs <= first.atUs).length;
   if (first !== undefined && before >= from && before <= until) {
-    const text = `${clockMs(first.atUs)} the failure shows (${first.check})`;
+    const text = `${clockMs(first.atUs)} first sign of the failure (${first.check})`;
     rows.splice(
       before - from,
       0,
