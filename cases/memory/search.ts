@@ -18,7 +18,7 @@ import { comparePlans, type ExplainedScenario, ScenarioRunner } from './execute/
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { runProbes } from './probes.ts';
-import type { ScriptJob } from './scripts/script-queue.ts';
+import type { ScriptJob } from './scripts/script-session.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';

@@ -5,14 +5,8 @@ import { ignoreFailure } from '../../shared/responses.ts';
 import { FrequentDefects } from './frequent-defects.ts';
 import type { SqlScript } from './parse-script.ts';
 import { ScriptRun } from './script-run.ts';
-import type { ScriptSite } from './script-session.ts';
+import type { ScriptJob } from './script-session.ts';
 import type { ScriptSet } from './script-set.ts';
-
-export interface ScriptJob extends ScriptSite {
-  count(progress: ScriptProgress): void;
-  /** Called after each script, to restart a server that is damaged or has failed before it. */
-  recover(hasFailed: boolean): Promise<void>;
-}
 
 /** So often is a user's script begun again at once, after it has lost its connection. */
 const RETRIES = 3;

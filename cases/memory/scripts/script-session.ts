@@ -1,5 +1,6 @@
 import { kindOf } from '../../../base/sql-text/kind.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import type { ScriptProgress } from '../../../checker/contract/script-counts.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { Choices } from '../../shared/choices.ts';
 import { failureText, ignoreFailure } from '../../shared/responses.ts';
@@ -14,6 +15,12 @@ export interface ScriptSite {
   readonly choices: Choices;
   report(record: ExecutionRecord): void;
   isOver(): boolean;
+}
+
+export interface ScriptJob extends ScriptSite {
+  count(progress: ScriptProgress): void;
+  /** Called after each script, to restart a server that is damaged or has failed before it. */
+  recover(hasFailed: boolean): Promise<void>;
 }
 
 /** The connection of a script. After a panic has closed it, a new one takes over its state. */

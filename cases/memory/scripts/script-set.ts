@@ -1,5 +1,5 @@
 import type { SqlScript } from './parse-script.ts';
-import type { ScriptJob } from './script-queue.ts';
+import type { ScriptJob } from './script-session.ts';
 
 /** The scripts of a run. */
 export interface ScriptSet {

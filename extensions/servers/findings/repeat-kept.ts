@@ -1,7 +1,7 @@
 /** A run that repeats the finding of a kept scenario instead of searching. */
 
 import { UsageError } from '../../../base/usage-error.ts';
-import type { ScriptJob } from '../../../cases/memory/scripts/script-queue.ts';
+import type { ScriptJob } from '../../../cases/memory/scripts/script-session.ts';
 import type { ScriptSet } from '../../../cases/memory/scripts/script-set.ts';
 import { failureText } from '../../../cases/shared/responses.ts';
 import { judge } from '../../../checker/contract/judge.ts';
