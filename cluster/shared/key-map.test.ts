@@ -13,6 +13,7 @@ const SPACE = keySpace({
 
 test('it behaves as a Map does, including the order of iteration', () => {
   const step = tuple(constantFrom('set', 'set', 'delete', 'get'), integer({ min: 0, max: 40 }));
+  // biome-ignore lint/nursery/noFloatingPromises: a synchronous property returns no promise.
   assert(
     property(array(step, { maxLength: 200 }), (steps) => {
       const model = new Map<number, number>();

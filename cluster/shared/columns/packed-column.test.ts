@@ -48,5 +48,6 @@ test('a packed column holds the same values as before', () => {
       expect(contents(unpackColumn(packColumn(column, list.length)))).toEqual(plain);
     }
   });
+  // biome-ignore lint/nursery/noFloatingPromises: a synchronous property returns no promise.
   fc.assert(property, { seed: 42, numRuns: 200 });
 });
