@@ -77,7 +77,7 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
     'ledger.acked-present',
     'g4 info 1+5 2-5',
     'g4 ok 1+5 2-5 lost',
-    /^committed transfer #8 is not in the table: \+5 on acc1/,
+    /^committed transfer #8 is not in the table: it moved 5 from acc2 to acc1/,
   ],
   ['ledger.acked-present', 'g4 fail 1+5 2-5', 'set 1 g3 cid 9', /is in the table as .*, not as/],
   [

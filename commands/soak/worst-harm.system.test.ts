@@ -43,7 +43,7 @@ test('the summary begins with the lost transfer and its seed, and fits one scree
 test('its details say that replicas differed, count the seeds, and offer no lost data', () => {
   const verbose = readFileSync(join(folder, 'night', 'summary.txt'), 'utf8');
   expect(verbose).toMatch(/corrupt data in seeds? \d.*: .*state\.regions/);
-  expect(printed).toMatch(/^money +✗ lost data in seed 21; [\d,]{5} transfers in all$/m);
+  expect(printed).toMatch(/^money +✗ lost data, as in seed 21$/m);
   expect(verbose).toContain('  - "memory.baseline"');
   expect(verbose).not.toMatch(/^ {2}- "(ledger|truth|state\.regions)/m);
 });

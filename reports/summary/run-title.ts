@@ -22,7 +22,7 @@ export interface RunLead {
   /** The worst harms, each in words and with its sentence, unless the headline is about them. */
   readonly harms: readonly { readonly harm: string; readonly sentence: string }[];
   /** What the headline is to those harms; empty without any. */
-  readonly relation: '' | 'Probable cause' | 'First sign';
+  readonly relation: '' | 'Cause' | 'First sign';
 }
 
 /** The evidence begins at the first violation of the worst failure. A later one may be worse. */
@@ -36,7 +36,7 @@ export function leadOfRun({ violations = [], headline }: RunSummary): RunLead {
   const isCause = failuresOfRun(violations)
     .filter((own) => own[0] === stated || (stated.isTraced && own.includes(stated)))
     .some((own) => own.some(({ cause }) => cause === worse.at(-1)?.cause));
-  return { harms, relation: isCause ? 'Probable cause' : 'First sign' };
+  return { harms, relation: isCause ? 'Cause' : 'First sign' };
 }
 
 /** A sentence with each harm and its rules; empty if only one rule is violated. */

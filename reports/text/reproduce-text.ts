@@ -1,4 +1,3 @@
-import { count } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { stateBreaches } from '../../checker/figures/state.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
@@ -22,7 +21,6 @@ import { signed } from '../wording/wording.ts';
 /** Table rows for a run that has a result. */
 const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
   cause: ({ cause }) => cause,
-  verifications: ({ verifications }) => `${count(verifications.ok)} returned a total`,
   'peak memory': describePeakMemory,
   memory: (summary) => stateBreaches(countersOf(summary)),
   cost: costOf,

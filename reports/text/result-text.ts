@@ -47,14 +47,15 @@ export function resultLines(report: RunReport, options: TextOptions): string {
       : painted(options, verdict, signed(verdict) + (isRunning ? ', still running' : ''));
   const prose = (line: string): string => fitted(options, oneLine(line));
   const blocks = blocksOfRun(report);
-  const shown = options.verbose ? blocks : blocks.slice(0, FAILURES_NAMED);
+  const told = options.verbose || !areAllCompared(summary) ? blocks : [];
+  const shown = options.verbose ? told : told.slice(0, FAILURES_NAMED);
   const head = [
     fitted(options, `${label}: ${oneLine(titleOfRun(summary))}`),
     ...acceptedDamage(harmsOfRun(summary.violations ?? []), blocks).map(prose),
     blocks.length === 0 && sentence !== NO_VIOLATION && prose(sentence),
   ];
   const notes = [
-    blocks.length > shown.length && `and ${counted(blocks.length - shown.length, 'more failure')}`,
+    told.length > shown.length && `and ${counted(told.length - shown.length, 'more failure')}`,
     ...(options.verbose ? [violatedLine(report), describeAllHarms(summary)] : []),
     blocks.length > 0 && panicLine(report),
     summary.isWavetankDefect && WAVETANK_DEFECT,
@@ -64,7 +65,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   ];
   const time = { name: 'time', lines: [lengthOfRun(report, verdict === 'invalid')] };
   const rows = rowLines([...rowsOfRun(report), testedRow(situationsOfRun(report)), time], options);
-  const closing = closingLines(report, options, blocks[0]?.command);
+  const closing = closingLines(report, options, shown[0]?.command);
   const text = sections(
     head,
     ...failureLines(shown, options),
@@ -75,6 +76,12 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   );
   const isTooLong = verdict === 'valid' && text.trimEnd().split('\n').length > VALID_LINES;
   return isTooLong && !options.verbose ? text.replaceAll('\n\n', '\n') : text;
+}
+
+/** Whether every failure has its line in the comparison with a base. */
+function areAllCompared({ violations = [] }: RunReport['summary']): boolean {
+  const failing = violations.filter(({ isExpected }) => !isExpected);
+  return failing.length > 0 && failing.every(({ finding, label }) => finding && label);
 }
 
 /** @param shown the command that the worst failure has shown */
@@ -91,7 +98,7 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
     Boolean(summary.findings?.length) &&
       !running &&
       findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),
-    ...bisectLines(report),
+    ...(options.verbose ? bisectLines(report) : []),
     summary.servers?.data !== undefined && `server data: ${summary.servers.data}`,
     summary.report !== '' && `report: ${summary.report}`,
     ...steps.map(({ purpose, command }) => commandLines(purpose, command, options)),

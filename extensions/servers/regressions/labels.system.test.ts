@@ -54,6 +54,24 @@ test(
 );
 
 test(
+  'the result of a regression has a line for it, and fits a screen',
+  async () => {
+    const { wavetank } = machineWith(DEFECT, '');
+    const { stdout } = await wavetank(
+      'run',
+      ...SEARCH,
+      '--target=local',
+      '--seed=1',
+      '--base=bin/base',
+    );
+    expect(stdout).toMatch(/^on build +on base +finding that fails the run\n\d+ of \d+ +0 of /m);
+    expect(stdout).not.toMatch(/^1\) /m);
+    expect(stdout.split('\n').length).toBeLessThanOrEqual(24);
+  },
+  LONG_MS,
+);
+
+test(
   'a finding of a script is labelled, and has only the statements that it needs',
   async () => {
     // The search sets no quota as small as that.

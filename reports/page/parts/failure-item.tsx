@@ -100,7 +100,7 @@ function explanationOf({ headline, cause }: ShownFailure): JSX.Element | undefin
   const { sentence, symptom, suspect, evidence } = headline;
   return (
     <>
-      {symptom !== undefined && sentence !== cause && <p>Probable cause: {short(sentence)}.</p>}
+      {symptom !== undefined && sentence !== cause && <p>Cause: {short(sentence)}.</p>}
       {suspect !== undefined && <p>Suspect: {short(suspect)}.</p>}
       <p>
         Expected: <span class="valid">{short(evidence.expected)}</span>. Observed:{' '}
