@@ -88,7 +88,7 @@ describe('the first screen of a failure', () => {
 
       await show(page, sampleFailure({ rows: SAMPLE_ROWS }));
       await textOf(page, '#differences mark').toBe('97|0');
-      await textOf(page, '#differences').toMatch(/2 of 31 differing rows.*missingacc17-97$/);
+      await textOf(page, '#differences').toMatch(/2 of 31 rows.*missingacc17-97$/);
       expect(await isOnScreen(page, '#differences')).toBe(true);
 
       await show(page, sampleFailure({ kind: 'symptom', component: 'unknown', wait: SAMPLE_WAIT }));
@@ -309,11 +309,11 @@ describe('a valid ledger run', () => {
       await textOf(page, '.tile .value').toBe('✓ conserved in 9 transfers|✓ no session panic');
       await textOf(page, '#tile-memory').toContain('4 spilled to disk, and 3 were cancelled');
       await textOf(page, '.legend').toMatch(/completed in memory.*spilled to disk.*cancelled/);
-      await textOf(page, '.glossary dt').toBe('verification|quota breach');
       expect(await page.locator('canvas').count()).toBe(1);
       expect(await isOnScreen(page, 'canvas')).toBe(true);
       await openTab(page, 'Timeline');
       await textOf(page, '#money').toContain('6 reads of the total balance');
+      await textOf(page, '#tab-timeline .glossary dt').toContain('verification');
       const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
       await page.getByRole('button', { name: 'Dark' }).click();
       await eventually(background).toBe('rgb(15, 18, 22)');

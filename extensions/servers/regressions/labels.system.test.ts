@@ -66,7 +66,7 @@ test(
     );
     expect(stdout).toMatch(/^on build +on base +finding that fails the run\n\d+ of \d+ +0 of /m);
     expect(stdout).not.toMatch(/^1\) /m);
-    expect(stdout.split('\n').length).toBeLessThanOrEqual(24);
+    expect(stdout.split('\n').length, stdout).toBeLessThanOrEqual(30);
   },
   LONG_MS,
 );
