@@ -15,6 +15,7 @@ export type PerformanceCounters = {
 const HOUR_SECONDS = 3600;
 /** Memory is allocated in chunks, so the slope over fewer added rows is mostly noise. */
 const LEAST_ADDED_ROWS = 100;
+const LEAST_ADDED_SHARE = 0.25;
 
 /** It has no row, because its figures say little until they are compared with others. */
 export const PERFORMANCE: RunCheck<PerformanceCounters> = {
@@ -34,9 +35,21 @@ export function countPerformance(measured: PerformanceSamples): PerformanceCount
   };
 }
 
-/** Undefined if the table has hardly grown; zero if the memory has not. */
+/**
+ * Undefined if the table has hardly grown; zero if the memory has not. A fault can halve the peak
+ * of one verification, so this is the median of the slopes from the first half to the second.
+ */
 function bytesPerAddedRow(verifications: PerformanceSamples['verifications']): number | undefined {
   const [first, last] = [verifications[0], verifications.at(-1)];
-  if (!first || !last || last.rows - first.rows < LEAST_ADDED_ROWS) return undefined;
-  return Math.max(0, last.bytes - first.bytes) / (last.rows - first.rows);
+  if (!first || !last) return undefined;
+  if (last.rows - first.rows < Math.max(LEAST_ADDED_ROWS, LEAST_ADDED_SHARE * first.rows)) {
+    return undefined;
+  }
+  const half = Math.ceil(verifications.length / 2);
+  const slopes = verifications.flatMap((earlier, at) => {
+    const later = verifications[at + half];
+    if (later === undefined || later.rows <= earlier.rows) return [];
+    return Math.max(0, later.bytes - earlier.bytes) / (later.rows - earlier.rows);
+  });
+  return slopes.sort((a, b) => a - b)[slopes.length >> 1];
 }

@@ -108,7 +108,7 @@ test(
     const rows = rowsOfSoak(report)
       .flatMap(({ lines, details = [] }) => [...lines, ...details])
       .join('\n');
-    expect(rows).toMatch(/^a panic in both builds in seed 1/m);
+    expect(rows).toMatch(/^a panic in both builds, as in seed 1/m);
     expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);
     const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
     expect(label).toMatchObject({ name: 'inherited', fails: false });
