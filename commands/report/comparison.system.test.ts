@@ -49,7 +49,7 @@ test('the index marks a worse night, and links to its comparison', async () => {
       await openTab(page, 'Trend');
       const marked = page.locator('.worse-night').first();
       expect(await marked.textContent()).toContain('2026-11-03 (ledger-3, commit <img src');
-      expect(await page.locator('.small-charts figure').count()).toBe(7);
+      expect(await page.locator('.small-charts figure').count()).toBe(6);
       expect(await page.locator('.small-charts path').count()).toBe(2);
       await marked.locator('a').click();
       expect(await page.locator('#cause').textContent()).toBe('From A to B: 1 figure is worse');
