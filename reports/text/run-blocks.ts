@@ -31,13 +31,16 @@ function leadingBlock(report: RunReport, failure: ViolationGroup | undefined): F
   // The headline words its own violation best, unless a replay has replaced it with a cause.
   const symptom = isOwn ? (headline?.symptom ?? sentence) : worst.cause;
   const atUs = (isOwn ? first?.atUs : worst.atUs) ?? first?.atUs;
-  const faults = first && faultsAtCause(withSides(report), first, earlierStepOf(report));
+  const stepAtUs = earlierStepOf(report);
+  const faults = first && faultsAtCause(withSides(report), first, stepAtUs);
+  // The block is headed by the time of the symptom, when other faults may have been active.
+  const when = faults && stepAtUs !== undefined ? `At the cause (${clockMs(stepAtUs)}): ` : '';
   const [repeat] = running ? [] : commands;
   return {
     ...blockOf({ ...worst, cause: symptom, ...(atUs !== undefined && { atUs }) }, sentence),
     facts: [
       ['suspect', headline?.suspect ?? ''],
-      ['faults', faults?.replace(/^Active faults: /, '') ?? ''],
+      ['faults', when + (faults?.replace(/^Active faults: /, '') ?? '')],
     ],
     ...(repeat && { command: repeat.command }),
   };
