@@ -320,7 +320,7 @@ describe('a valid ledger run', () => {
 
       await show(page, withBreaches(0, 0));
       await textOf(page, '#cause').toBe('Money was conserved');
-      await textOf(page, '#tile-memory .value').toBe('No quota breach');
+      expect(await page.locator('#tile-memory').count()).toBe(0);
     });
   });
 });

@@ -30,7 +30,7 @@ import { acceptedDamage, commandLines, FAILURES_NAMED, failureLines, sections } 
 import { rowLines } from './row-lines.ts';
 import { blocksOfRun } from './run-blocks.ts';
 
-/** A valid result gives up its empty lines to stay within this many. */
+/** A valid result gives up its empty lines, and then its time, to stay within this many. */
 const VALID_LINES = 12;
 
 /**
@@ -74,8 +74,17 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     // After a valid run only the report follows, which needs no paragraph of its own.
     ...(verdict === 'valid' ? [[...rows, ...closing]] : [rows, closing]),
   );
-  const isTooLong = verdict === 'valid' && text.trimEnd().split('\n').length > VALID_LINES;
-  return isTooLong && !options.verbose ? text.replaceAll('\n\n', '\n') : text;
+  return verdict === 'valid' && !options.verbose
+    ? shortened(text, rowLines([time], options))
+    : text;
+}
+
+function shortened(text: string, timeLines: readonly string[]): string {
+  const fits = (some: string): boolean => some.trimEnd().split('\n').length <= VALID_LINES;
+  if (fits(text)) return text;
+  const dense = text.replaceAll('\n\n', '\n');
+  const withoutTime = dense.replace(`${timeLines.join('\n')}\n`, '');
+  return !fits(dense) && fits(withoutTime) ? withoutTime : dense;
 }
 
 /** Whether every failure has its line in the comparison with a base. */

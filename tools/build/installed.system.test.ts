@@ -129,7 +129,7 @@ describe('an installed copy', () => {
       '--quick differs from the full scenario:\n- The table starts with 4.5 times',
     );
     expect(stdout).toMatch(/✓ reproduced.*\n.*Out Of\s+Memory\s+Quota!.*1 session panic/s);
-    expect(stdout).toMatch(/spill to disk now: at +│\n.*is valid: .*were\s+cancelled/s);
+    expect(stdout).toMatch(/spill to disk now.*is valid: .*were\s+cancelled/s);
     expect(exitCode).toBe(0);
     expect(existsSync(join(home, /report: (\S+reproduce\S+)/.exec(stdout)?.[1] ?? 'none'))).toBe(
       true,

@@ -36,7 +36,10 @@ test('the README shows the output that the guides show', () => {
 
 test('only what differs between two runs of a seed is masked', () => {
   const line = (ops: number, wall: string, time: string): string =>
-    comparable(`${ops} transfers: 0:01:00 of virtual time in ${wall}.\nreport: ${time}-1`, 'exact');
+    comparable(
+      `${ops} transfers: 1 min of load, simulated in ${wall}.\nreport: ${time}-1`,
+      'exact',
+    );
   expect(line(7, '2 s', '20260101T000000Z')).toBe(line(7, '1 min 3 s', '20270202T111111Z'));
   expect(line(7, '2 s', '20260101T000000Z')).not.toBe(line(8, '2 s', '20260101T000000Z'));
 });

@@ -67,13 +67,9 @@ const WALL = String.raw`[\d.]+ (?:µs|ms|s|min)(?: \d+ s)?`;
 const MASKS: Replacements = [
   [/\d{8}T\d{6}Z/g, '<time>'],
   [/_[\da-f]{6}\.html/g, '.html'],
-  [
-    new RegExp(
-      String.raw`\b(virtual time|simulated|tested|tried|healed) in ${WALL}( \([\d,.]+×\))?`,
-      'g',
-    ),
-    '$1',
-  ],
+  // The length of a wall time decides where its line breaks.
+  [new RegExp(String.raw`\s+(simulated|tried|healed)\s+in\s+${WALL}`, 'g'), ' $1'],
+  [new RegExp(String.raw`\s+${WALL}\s+of\s+wall\s+time`, 'g'), ' wall time'],
   // A trial that takes too long is abandoned.
   [/\d+ runs tried/g, 'runs tried'],
   [/harness [\d.]+ [MG]iB/g, 'harness'],
@@ -87,6 +83,6 @@ const MASKS: Replacements = [
 export function comparable(output: string, comparison: OutputComparison): string {
   if (comparison !== 'verdict') return MASKS.reduce((text, mask) => text.replace(...mask), output);
   // The rest of the first line names the versions and figures, which depend on the seeds.
-  const [verdict] = output.split(/\n| on |; too few samples/);
+  const [verdict] = output.split(/\n| on /);
   return [verdict, ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
 }
