@@ -52,7 +52,9 @@ test('the index marks a worse night, and links to its comparison', async () => {
       expect(await page.locator('.small-charts figure').count()).toBe(6);
       expect(await page.locator('.small-charts path').count()).toBe(2);
       await marked.locator('a').click();
-      expect(await page.locator('#cause').textContent()).toBe('From A to B: 1 figure is worse');
+      expect(await page.locator('#cause').textContent()).toBe(
+        'From A to B: the figure "mean downtime when a server fails" is worse',
+      );
       expect(await page.locator('#setup').textContent()).toContain(`${HOSTILE}3`);
       await inEachTab(page, () => expectSound(page));
     }, look);

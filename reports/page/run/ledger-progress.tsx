@@ -24,15 +24,14 @@ export function Money(run: Run & { ledger: LedgerProgress }): JSX.Element {
 }
 
 function moneyResult(report: Run['report']): string {
-  const row = rowsOfRun(report).find(({ name }) => name === 'money');
-  if (row !== undefined) return asSentence([...row.lines, ...(row.details ?? [])].join('; '));
+  const { counters, verifications } = report.summary;
   // The runs of the first releases have no rows.
-  const money = {
-    transfers: 0,
-    otherOperations: 0,
-    verifications: report.summary.verifications.ok,
-  };
-  return asSentence(state('totals', { money }));
+  if (counters.rows === undefined) {
+    const money = { transfers: 0, otherOperations: 0, verifications: verifications.ok };
+    return asSentence(state('totals', { money }));
+  }
+  const { lines = [], details = [] } = rowsOfRun(report).find(({ name }) => name === 'money') ?? {};
+  return asSentence([...lines, ...details].join('; '));
 }
 
 function progressChart({ atUs, transfers, verifications }: LedgerProgress): ChartSpec {
