@@ -21,8 +21,8 @@ type Replacements = readonly (readonly [long: RegExp, short: string])[];
 const WALL_TIME: Replacements = [
   [/(soak.*--target.*)--for \d+h/s, '$1--run-time 2s --seeds 1..1'],
   [/--run-time \d+h --for \d+h/, '--run-time 2s --accounts 100 --seeds 1..1'],
-  // With a run time, each named nemesis gets a turn.
-  [/--for \d+h/, '--for 2m --run-time 10s --accounts 100 --concurrency 4'],
+  // In so short a run, a nemesis fails to act for some seeds, which makes the result unknown.
+  [/--for \d+h/, '--for 2m --run-time 10s --accounts 100 --concurrency 4 --seed 1'],
 ];
 
 const LONG_WORK: Replacements = [
