@@ -5,8 +5,8 @@ import { judge } from '../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../checker/contract/signature.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
+import { fakePressureSession } from '../../../testing/sql/fake-pressure-session.ts';
 import { Choices } from '../../shared/choices.ts';
-import { digestOf } from '../../shared/pressure/result-digest.ts';
 import { ScenarioTables } from '../execute/scenario-tables.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { parseScripts } from './parse-script.ts';
@@ -49,17 +49,7 @@ class LeakingServer {
       this.hasLeaked ||= this.leaking.includes(operator);
       throw new SqlError(8175, 'cancelled');
     };
-    const observed = {
-      nowUs: () => this.nowUs,
-      sleepUs: () => new Promise(() => {}),
-      excuseFor() {},
-      isInTransaction: () => false,
-      ping: async () => false,
-      measure: (_: unknown, applyLimits: () => Promise<void>) =>
-        applyLimits().then(() => async () => ({})),
-    };
-    const digest = (sql: string) => execute(sql).then(digestOf);
-    return { execute, observed, digest, close() {} } as unknown as PressureSession;
+    return fakePressureSession(execute, () => this.nowUs);
   }
 }
 

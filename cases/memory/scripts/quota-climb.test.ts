@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { judge } from '../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../checker/contract/signature.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
-import { digestOf } from '../../shared/pressure/result-digest.ts';
-import type { PressureSession, ServerAccess } from '../server-access.ts';
+import { fakePressureSession } from '../../../testing/sql/fake-pressure-session.ts';
+import type { ServerAccess } from '../server-access.ts';
 import { QuotaClimb } from './quota-climb.ts';
 
 const QUOTAS = [1, 100, 10_000, 2 ** 30];
@@ -21,16 +21,7 @@ async function signaturesOf(isWrite: boolean, behave: Behaviour): Promise<string
     const rows = sql === 'statement' ? behave(quotaBytes, table) : table;
     return { rows: rows.map((value) => [value]), affectedRows: 0 };
   };
-  const observed = {
-    nowUs: () => 0,
-    sleepUs: () => new Promise(() => {}),
-    excuseFor() {},
-    isInTransaction: () => false,
-    ping: async () => false,
-    measure: (_: unknown, applyLimits: () => Promise<void>) =>
-      applyLimits().then(() => async () => ({})),
-  };
-  const session = { execute, observed, digest: (sql: string) => execute(sql).then(digestOf) };
+  const session = fakePressureSession(execute, () => 0);
   const statement = {
     sql: 'statement',
     isWrite,
@@ -38,12 +29,7 @@ async function signaturesOf(isWrite: boolean, behave: Behaviour): Promise<string
     tables: isWrite ? ['t'] : [],
     determined: 'rows',
   } as const;
-  const climb = new QuotaClimb(
-    {} as ServerAccess,
-    session as unknown as PressureSession,
-    statement,
-    async (record) => record,
-  );
+  const climb = new QuotaClimb({} as ServerAccess, session, statement, async (record) => record);
   await climb.climb(QUOTAS);
   return climb.steps.flatMap((step) => judge(step).map(signatureOf));
 }
