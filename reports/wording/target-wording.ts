@@ -67,7 +67,7 @@ export function wordingOf({ hash, lostTrace }: RunSummary): TargetWording {
 /**
  * `15 min of load, simulated in 12 s`.
  *
- * @param withClock whether it stands beside times of the run, which count from the start of the setup
+ * @param withClock whether it is shown with times of the run, which count from the start of the setup
  */
 export function lengthOfRun(
   { summary, phases }: Pick<RunReport, 'summary' | 'phases'>,
