@@ -35,7 +35,11 @@ const SHARED_PROCESS = {
   isolate: false,
   execArgv: [`--import=${LOADER}`, '--max-semi-space-size=32'],
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  setupFiles: ['testing/setup/tune-compiler.ts', 'testing/setup/watch-advice.ts'],
+  setupFiles: [
+    'testing/setup/seed-properties.ts',
+    'testing/setup/tune-compiler.ts',
+    'testing/setup/watch-advice.ts',
+  ],
 };
 
 /** A project with its own number of workers would ignore the flag. */
