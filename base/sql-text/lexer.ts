@@ -29,6 +29,8 @@ export class Lexer {
   kind: LexemeKind = 'space';
   start: number;
   end: number;
+  /** After an `unclosed` lexeme: the marks that open it and whatever is still open inside it. */
+  opening = '';
 
   /** @param hasEscapes false under the sql_mode NO_BACKSLASH_ESCAPES */
   constructor(
@@ -92,7 +94,7 @@ export class Lexer {
         this.end++;
       }
     }
-    return this.unclosed();
+    return this.unclosed(quote);
   }
 
   private readComment(mayBeExecutable: boolean): LexemeKind {
@@ -101,18 +103,19 @@ export class Lexer {
     const content = mayBeExecutable ? contentStartAt(text, start) : start;
     if (content === start) {
       const close = text.indexOf('*/', start + 2);
-      if (close < 0) return this.unclosed();
+      if (close < 0) return this.unclosed('/* ');
       this.end = close + 2;
       return text[start + 2] === '+' ? 'hint' : 'comment';
     }
     // A string in an executable comment may contain the characters that close the comment.
     for (this.end = content; !text.startsWith('*/', this.end); this.read(false))
-      if (this.end >= text.length) return this.unclosed();
+      if (this.end >= text.length) return this.unclosed(`/*! ${this.opening}`);
     this.end += 2;
     return 'executable';
   }
 
-  private unclosed(): LexemeKind {
+  private unclosed(opening: string): LexemeKind {
+    this.opening = opening;
     this.end = this.text.length;
     return 'unclosed';
   }

@@ -38,18 +38,22 @@ const GAP = fc.oneof(
   TEXT.map((text) => ` -- ${text.replaceAll('\n', '')}\n`),
 );
 
+/** `fc.gen` caches an arbitrary for each function, so a new function for each draw would leak. */
+const anyText = () => TEXT;
+const anyGap = () => GAP;
+
 const STATEMENT = fc
   .tuple(fc.constantFrom(...STATEMENTS), fc.gen())
   .map(([[template, kind, isOpen = false], draw]) => {
-    const table = `t${draw(() => TEXT)}`;
+    const table = `t${draw(anyText)}`;
     const spelt = (word: string): string => {
-      if (word === 'S') return quotedString(draw(() => TEXT));
+      if (word === 'S') return quotedString(draw(anyText));
       if (word === 'T') return quotedName(table);
-      if (word === 'N') return quotedName(`n${draw(() => TEXT)}`);
+      if (word === 'N') return quotedName(`n${draw(anyText)}`);
       return draw(fc.boolean) ? word.toUpperCase() : word;
     };
     const words = template.replace(' HASH_AGG() ', 'HASH_AGG()').split(' ');
-    const text = words.map((word) => draw(() => GAP) + spelt(word)).join('');
+    const text = words.map((word) => draw(anyGap) + spelt(word)).join('');
     return {
       text,
       expected: { kind, isOpen, tables: words.includes('T') ? [table.toLowerCase()] : [] },
@@ -67,8 +71,19 @@ test('no string, name, comment or letter case changes how statements are split o
       });
       expect(read).toEqual(statements.map(({ expected }) => expected));
     }),
-    { numRuns: 500 },
+    { numRuns: 2000 },
   );
+});
+
+test.each([
+  ['a name', '`t*/`'],
+  ['a string', "'*/'"],
+  ['a comment', '/* c */'],
+])('%s in a versioned comment of several lines does not close it', (_, inner) => {
+  const file = `/*!40000 select\n${inner},\n'\n\`\`\`\n| a |\nmysql> ' */;`;
+  expect(sqlOfTranscript(file, { add() {} })).toBe(file);
+  const withOperator = `/*!40000 select\n${inner}\n| 1 */;`;
+  expect(sqlOfTranscript(withOperator, { add() {} })).toBe(withOperator);
 });
 
 test('the lexer keeps every character of any text', () => {

@@ -59,8 +59,8 @@ export class StatementReader {
   private hasEscapes = true;
 
   /**
-   * @param isByLine whether a delimiter at the end of a line ends a statement even inside quotes,
-   * as in TiDB's mysql-tester. One unbalanced quote then spoils only its own statement.
+   * @param isByLine whether a delimiter at the end of a line ends a statement even inside quotes or
+   * after `--`, as in TiDB's mysql-tester. One unbalanced quote then spoils only its own statement.
    */
   constructor(
     private readonly text: string,
@@ -120,8 +120,10 @@ export class StatementReader {
         if (text[start] !== ';') continue;
         blocks.follow(';');
         if (!isProgram || (delimiter === ';' && !blocks.isOpen)) return start;
-      } else if (this.isByLine && kind !== 'space' && kind !== 'comment') {
-        const within = delimiterAtLineEnd(lexer.lexeme, delimiter);
+      } else if (this.isByLine && kind !== 'space') {
+        if (kind === 'comment' && !isTrailingComment(text, start)) continue;
+        const lines = kind === 'comment' ? `${lexer.lexeme}\n` : lexer.lexeme;
+        const within = delimiterAtLineEnd(lines, delimiter);
         if (within >= 0) return start + within;
       }
     }
@@ -161,6 +163,12 @@ class Blocks {
     if (word === 'begin' || (word === 'case' && !followsEnd)) this.depth++;
     this.previous = word;
   }
+}
+
+/** The tester skips a line that has only a comment, but not a comment after SQL. */
+function isTrailingComment(text: string, start: number): boolean {
+  const before = text.slice(text.lastIndexOf('\n', start) + 1, start);
+  return text[start] !== '/' && before.trim() !== '';
 }
 
 function delimiterAtLineEnd(text: string, delimiter: string): number {

@@ -187,12 +187,12 @@ function withPlainSpaces(line: string): string {
 /** Where a reader of SQL is, at the end of a line. */
 class Position {
   private hasStatement = false;
-  /** The mark that has opened a string, a name or a comment that is not yet closed. */
-  private opener = '';
+  /** The marks that have opened the strings, names and comments that are not yet closed. */
+  private opening = '';
   private delimiter = ';';
 
   get isQuoted(): boolean {
-    return this.opener !== '';
+    return this.opening !== '';
   }
 
   get isOpen(): boolean {
@@ -203,15 +203,16 @@ class Position {
     const delimiter = this.isOpen ? undefined : delimiterSetBy(line);
     this.delimiter = delimiter ?? this.delimiter;
     if (delimiter !== undefined) return;
-    const text = this.opener + line;
-    this.opener = '';
+    const text = this.opening + line;
+    const lexer = new Lexer(text);
     let end = 0;
-    for (const lexer = new Lexer(text); lexer.next(); ) {
+    while (lexer.next()) {
       const { kind, start } = lexer;
-      const isComment = kind === 'comment' || text.startsWith('/*', start);
-      if (kind === 'unclosed') this.opener = isComment ? '/* ' : text.charAt(start);
+      const isComment =
+        kind === 'comment' || (kind !== 'executable' && text.startsWith('/*', start));
       if (kind !== 'space' && !isComment) end = lexer.end;
     }
+    this.opening = lexer.opening;
     if (end === 0) return;
     const endings = [';', '；', '\\G', '\\g', this.delimiter];
     this.hasStatement = this.isQuoted || !endings.some((ending) => text.endsWith(ending, end));
