@@ -1,6 +1,7 @@
 import { clockMs } from '../base/virtual-time.ts';
 import { say } from '../rules/message.ts';
 import { type Check, type CheckCollector, defineCheck } from './check.ts';
+import { isOutOfSpace, isServerLimit } from './errors/errors.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
@@ -8,9 +9,14 @@ import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
 /** The client that makes the final reads. */
 export const FINAL_READER = 'final reader';
 
-/** A healthy cluster must cancel such statements. */
-export const QUOTA_TOO_SMALL =
-  'the memory quota is too small for this workload: raise --mem-quota or --scale';
+/** The advice for a statement that a healthy cluster keeps cancelling with this error. */
+export function describeSmallLimit(error: string): string {
+  const describe = (limit: string, flags: string): string =>
+    `${limit} is too small for this workload: raise ${flags}`;
+  if (isServerLimit(error)) return describe("the server's memory limit", '--server-memory-limit');
+  if (isOutOfSpace(error)) return describe('the temporary storage', '--tmp-storage-quota');
+  return describe('the memory quota', '--mem-quota or --scale');
+}
 
 /**
  * After all faults were healed, every client succeeded again in time. A stuck worker makes the run
@@ -47,7 +53,7 @@ function checkProgress(
       `its latest error, in attempt ${attempts}: ${error}`;
     if (isOverQuota)
       collector.inconclusive(
-        `${QUOTA_TOO_SMALL}; ${who} failed ${attempts} attempts after the last heal, the latest with: ${error}`,
+        `${describeSmallLimit(error)}; ${who} failed ${attempts} attempts after the last heal, the latest with: ${error}`,
         [index],
       );
     else if (isVerifier) collector.inconclusive(text, [index]);

@@ -66,6 +66,13 @@ export function isOutOfSpace(error: string): boolean {
   return [...NO_SPACE].some((message) => error.includes(message));
 }
 
+/** Before v7.6 the error of the server's limit has no code of its own. */
+const SERVER_LIMIT = /tidb-server instance|memory arbitrator|Out Of Global Memory Limit/;
+
+export function isServerLimit(error: string): boolean {
+  return codeOf(error) === ER.MEMORY_EXCEED_FOR_INSTANCE || SERVER_LIMIT.test(error);
+}
+
 function namesMemoryLimit(text: string): boolean {
   return TYPE_IN_TEXT.test(text) || CANCELLED_MESSAGE.test(text) || ANALYZE_LIMIT.test(text);
 }

@@ -1,8 +1,7 @@
 /** The record of a statement under pressure, from what its client and the server's log show. */
-import { ER } from '../../base/error-codes.ts';
 import { type ExecutionRecord, isBreaching, wroteToDisk } from '../contract/execution.ts';
 import { judge } from '../contract/judge.ts';
-import { codeOf, isOutOfSpace } from '../errors/errors.ts';
+import { isOutOfSpace, isServerLimit } from '../errors/errors.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
 import {
   distinctActions,
@@ -10,9 +9,6 @@ import {
   type PressureRecord,
   type RecordOutcome,
 } from './pressure-record.ts';
-
-/** Before v7.6 the error of the server's limit has no code of its own. */
-const SERVER_LIMIT = /tidb-server instance|memory arbitrator|Out Of Global Memory Limit/;
 
 /**
  * Undefined for a statement that was under no pressure.
@@ -60,7 +56,6 @@ function outcomeOf(execution: ExecutionRecord, version: string | undefined): Rec
 /** The limit that its error names. */
 function stopOf({ error = '' }: ExecutionRecord, atUs: number): PressureAction {
   if (isOutOfSpace(error)) return { atUs, action: 'full storage', reason: 'storage limit' };
-  if (codeOf(error) === ER.MEMORY_EXCEED_FOR_INSTANCE || SERVER_LIMIT.test(error))
-    return { atUs, action: 'kill', reason: 'server limit' };
+  if (isServerLimit(error)) return { atUs, action: 'kill', reason: 'server limit' };
   return { atUs, action: 'cancel', reason: 'quota' };
 }

@@ -15,3 +15,14 @@ export function raftMessagesIn(payload: unknown): Pick<PeerMessage, 'region' | '
     one.kind === 'raft' ? { region: one.region.id, message: one.message } : [],
   );
 }
+
+/** Whether any of those messages is a rejection. It allocates nothing. */
+export function hasRaftRejection(payload: unknown): boolean {
+  const sent = payload as OneWayMessage;
+  if (sent.kind === 'etcd-raft') return sent.message.reject === true;
+  return sent.kind === 'batch-raft' && sent.messages.some(isRejection);
+}
+
+function isRejection(one: BatchRaftMessage['messages'][number]): boolean {
+  return one.kind === 'raft' && one.message.reject === true;
+}

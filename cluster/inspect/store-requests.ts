@@ -47,7 +47,7 @@ export function readTsOf({ request: { body } }: StoreRequest): number | undefine
 }
 
 /** Why the store rejected a request; undefined if it did not, or has not responded. */
-export function rejectionOf(one: StoreRequest): string | undefined {
+export function rejectionOf(one: Pick<StoreRequest, 'response'>): string | undefined {
   const { regionError, body } = one.response?.reply ?? {};
   if (regionError !== undefined) return regionError.kind;
   if (body === undefined) return undefined;
@@ -64,7 +64,7 @@ export function wasExecuted(one: StoreRequest): boolean {
 }
 
 /** The lock of another transaction that a request ran into. */
-export function blockingLockOf({ response }: StoreRequest): Lock | undefined {
+export function blockingLockOf({ response }: Pick<StoreRequest, 'response'>): Lock | undefined {
   const body = response?.reply.body;
   if (body === undefined || body.kind === 'scan-lock') return undefined;
   if (body.kind === 'batch-get') return body.locked[0];

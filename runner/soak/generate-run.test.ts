@@ -74,6 +74,14 @@ describe('a soak of all cases', () => {
     },
   );
 
+  test('leaves a stale and parallel verification room below the server limit', () => {
+    const swarm = { ...ANY.swarm, pins: { verifyFrom: 'stale', executorConcurrency: 5 } } as const;
+    const limits = SEEDS.map((seed) => optionsOfSeed(seed, { ...ANY, swarm }))
+      .filter(({ caseOverrides }) => caseOverrides.accounts === 2500)
+      .flatMap(({ memory }) => memory.serverMemoryLimit ?? []);
+    expect(new Set(limits)).toEqual(new Set(['2304KB', '14%']));
+  });
+
   test('combines every case with a quota probe and with frequent GC', () => {
     const cases = (feature: (options: RunOptions) => unknown): number =>
       new Set(all.filter(feature).map((options) => options.case)).size;
@@ -121,7 +129,7 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, '140a29de7cbcbaf6'],
+  [ALL_CASES, 'b03594f8cb2fea05'],
   ['ledger', 'b22557b700b755e9'],
   ['bank', '55239fd41d7760d4'],
 ])(

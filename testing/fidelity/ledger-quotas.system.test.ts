@@ -1,6 +1,10 @@
 /**
  * Compares the smallest quota under which the ledger's verification always completes with that of
  * real servers on their embedded store. `recorded/ledger-quotas.txt` says how it was measured.
+ *
+ * The larger errors have two causes. Near its peak, a query can be cancelled although it survives
+ * lower quotas by spilling, and a small error decides whether a step falls into that range. The
+ * workers of an index join also overlap more in the model than they did on two busy cores.
  */
 import { expect, test } from 'vitest';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';

@@ -13,7 +13,7 @@ import { CHECKPOINT_EVENTS, type FiredEvent, type Watchdog } from '../../sim/ind
 import type { Assertions } from '../assertions.ts';
 import { duration } from '../message-parts.ts';
 import { type BusyLoop, Loops, RETRY_LIMIT } from './loops.ts';
-import { type NameOf, stepOf } from './steps.ts';
+import { hasFailed, type NameOf, receiverOf, stepOf } from './steps.ts';
 
 interface Terms {
   /** The events that can be saved up, and that a run starts with. */
@@ -87,9 +87,12 @@ export class EventBudget implements Watchdog {
   }
 
   observe(event: FiredEvent): void {
+    const isTallied = this.total.left <= TALLIED_EVENTS;
+    // Busy schedulers keep a healthy run watched for hours, and few of its events concern a retry.
+    if (!isTallied && !hasFailed(event) && !this.loops.hasFailuresOf(receiverOf(event))) return;
     const { nameOf, nowUs } = this.cluster;
     const step = stepOf(event, nameOf);
-    if (this.total.left <= TALLIED_EVENTS) this.loops.tally(step, nowUs());
+    if (isTallied) this.loops.tally(step, nowUs());
     const retry = this.loops.retried(step, nowUs());
     if (retry !== undefined && retry.times >= RETRY_LIMIT) {
       this.fail(retry, say`a retry without backoff makes no progress: ${this.describe(retry)}`);

@@ -37,6 +37,11 @@ export class Loops {
     return [...this.all.values()].sort((a, b) => b.times - a.times)[0];
   }
 
+  /** Whether a success of this sender could end a series of failures. */
+  hasFailuresOf(sender: unknown): boolean {
+    return (this.failures.get(sender)?.size ?? 0) > 0;
+  }
+
   /** Counts a step that failed, and returns its sender's consecutive failures. */
   retried(step: LoopStep, nowUs: number): BusyLoop | undefined {
     const { sender, request, key, error, obstacle } = step;

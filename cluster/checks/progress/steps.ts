@@ -1,7 +1,7 @@
 /** Describes an event of the simulation as a step of a loop. */
 
 import type { Component } from '../../../rules/evidence.ts';
-import { raftMessagesIn } from '../../inspect/raft-messages.ts';
+import { hasRaftRejection, raftMessagesIn } from '../../inspect/raft-messages.ts';
 import { blockingLockOf, keysOf, rejectionOf, subjectOf } from '../../inspect/store-requests.ts';
 import type { PdReply, PdRequest } from '../../pd/request.ts';
 import { HEALTH_CHECK } from '../../shared/health-check.ts';
@@ -37,19 +37,37 @@ export function stepOf({ node, target, payload }: FiredEvent, nameOf: NameOf): L
   return ofMessage ?? { node: nameOf(node), component: 'unknown', request };
 }
 
+/** Whether the step of an event has an error. This costs far less than the step. */
+export function hasFailed({ target, payload }: FiredEvent): boolean {
+  if (target instanceof Call) return errorOf(target, payload) !== undefined;
+  return target instanceof Delivery && hasRaftRejection(target.message);
+}
+
+/** The task that has received a response. */
+export function receiverOf({ target }: FiredEvent): unknown {
+  return target instanceof Call ? target.task : undefined;
+}
+
+function errorOf(call: Call, reply: unknown): string | undefined {
+  if (isRpcError(reply)) return reply.reason;
+  if (call.request === HEALTH_CHECK) return undefined;
+  const request = call.request as KvRequest | PdRequest | ClientRequest;
+  if (!('body' in request)) return errorIn(reply as PdReply | ClientReply);
+  return rejectionOf({ response: { atUs: 0, reply: reply as KvReply } });
+}
+
 function responseStep(call: Call, reply: unknown, nameOf: NameOf): LoopStep {
   const route = { node: nameOf(call.caller.node), peer: nameOf(call.to), sender: call.task };
   const request = call.request as KvRequest | PdRequest | ClientRequest;
-  const failure = isRpcError(reply) ? reply.reason : undefined;
+  const error = errorOf(call, reply);
   if (call.request === HEALTH_CHECK)
-    return { ...route, component: 'transaction', request: HEALTH_CHECK.kind, error: failure };
+    return { ...route, component: 'transaction', request: HEALTH_CHECK.kind, error };
   if (!('body' in request)) {
-    const error = failure ?? errorIn(reply as PdReply | ClientReply);
     if (!('connection' in request))
       return { ...route, component: 'pd', request: request.kind, error };
     return { ...route, component: 'client', request: request.kind, error };
   }
-  const response = failure === undefined && { response: { atUs: 0, reply: reply as KvReply } };
+  const response = !isRpcError(reply) && { response: { atUs: 0, reply: reply as KvReply } };
   const exchange = { from: route.node, to: route.peer, atUs: 0, request, ...response };
   return {
     ...route,
@@ -58,7 +76,7 @@ function responseStep(call: Call, reply: unknown, nameOf: NameOf): LoopStep {
     key: subjectOf(exchange),
     keys: keysOf(exchange).slice(0, 1),
     region: request.region,
-    error: failure ?? rejectionOf(exchange),
+    error,
     obstacle: blockingLockOf(exchange)?.key.encoded,
   };
 }

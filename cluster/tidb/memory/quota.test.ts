@@ -134,3 +134,20 @@ test('the largest statement is recorded with the memory of each operator', async
   expect(worst?.peak?.children.length).toBeGreaterThan(0);
   expect(quota).toBe(2 ** 30);
 });
+
+test('a statement that waits for its timestamp during a memory alarm keeps its MEMORY_QUOTA', async () => {
+  const { sql, session, run } = await client('v8.5.0');
+  await run('SET GLOBAL tidb_memory_usage_alarm_ratio = 0.0001');
+  // This statement raises the first alarm, and the second follows a minute later.
+  await run(GROUPED);
+  await run('SET tidb_mem_quota_query = 1000');
+  await sql.cluster.advanceTo(sql.nowUs + 59_000_000);
+  sql.logs();
+  const pd = sql.cluster.nodes().find(({ kind }) => kind === 'pd')?.id as number;
+  sql.cluster.pause(pd);
+  const hinted = session.execute(GROUPED.replace('HASH_AGG()', 'HASH_AGG() MEMORY_QUOTA(1 GB)'));
+  await sql.settle(hinted, 2_000_000);
+  expect(sql.logs().join()).toContain('has the risk of OOM');
+  sql.cluster.resume(pd);
+  expect((await sql.settle(hinted, 60_000_000))?.rows).toHaveLength(500);
+});

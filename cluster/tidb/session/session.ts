@@ -426,6 +426,11 @@ export class SqlSession implements StatementSession {
     source?: StatementSource,
   ): StatementExecution {
     const memory = this.memory.statement;
+    // The statement may now wait for its timestamp, while the memory alarm already reads its quota.
+    const { memoryQuota } = planned.statementHints;
+    const isIgnored =
+      planned.body.kind === 'change' && this.node.parts.bugs.has('mem.hintIgnoredByWrites');
+    if (memoryQuota !== undefined && !isIgnored) memory.overrideQuota(memoryQuota);
     return { source, planned, literals, params, warnings: this.warnings, memory };
   }
 

@@ -60,6 +60,9 @@ export function generateReaders(
   const { serverLimit } = PROFILES[targetOf(pins).versionOf(profile).profile].memory;
   if (serverLimit !== 'none' && stream('limit').chance(2, 5)) {
     const workers = pins.executorConcurrency ?? memory.executorConcurrency ?? 1;
+    // A parallel verification may come near the usual limit, and no scan can replace a stale read.
+    const isStale = (pins.verifyFrom ?? generated.verifyFrom) === 'stale';
+    const needsMore = workers > (isStale ? 1 : USUAL_WORKERS);
     return {
       ...memory,
       accounts: 2500,
@@ -67,10 +70,7 @@ export function generateReaders(
       // The limit applies per node, so the queries have to share one.
       tidb: 1,
       memQuotaBytes: undefined,
-      serverMemoryLimit: pick(
-        stream('server'),
-        SERVER_LIMITS[workers <= USUAL_WORKERS ? 'usual' : 'many'],
-      ),
+      serverMemoryLimit: pick(stream('server'), SERVER_LIMITS[needsMore ? 'high' : 'usual']),
     };
   }
   const quota = pick(stream('quota'), [undefined, 0.5, 0.5, 1, 2]);
@@ -88,7 +88,7 @@ export function generateReaders(
  * limit below the need of one query cancels every verification. That need grows with the executor
  * workers, each of which has its own hash table.
  */
-const SERVER_LIMITS = { usual: ['1280KB', '8%'], many: ['2304KB', '14%'] } as const;
+const SERVER_LIMITS = { usual: ['1280KB', '8%'], high: ['2304KB', '14%'] } as const;
 /** TiDB's default of `tidb_executor_concurrency`, and the most that a seed draws here. */
 const USUAL_WORKERS = 5;
 

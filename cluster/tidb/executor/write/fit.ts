@@ -212,7 +212,7 @@ function roundTo(value: number, scale: number): number {
   return Number.isFinite(scaled) ? Math.round(scaled) / unit : value;
 }
 
-/** CHAR drops trailing spaces; VARCHAR may drop those that do not fit. */
+/** CHAR drops trailing spaces, also after a truncation; VARCHAR may drop those that do not fit. */
 function fitString(
   value: NotNull,
   from: SqlType,
@@ -245,7 +245,8 @@ function fitString(
     const message = `Data truncated, field len ${length}, data len ${characters.length}`;
     issues.push({ kind: 'cut', code: ER.WARN_DATA_TRUNCATED, message, harmless: true });
   }
-  return characters.slice(0, length).join('');
+  const cut = characters.slice(0, length).join('');
+  return type.name === 'CHAR' ? trimEnd(cut) : cut;
 }
 
 /** TEXT lengths are in bytes. Truncation never splits a character. */
