@@ -22,7 +22,15 @@ export interface Effort {
   readonly afterSpill: number;
   /** The first executions, which have no second event. */
   readonly withoutEvent: number;
+  /** Absent: `STATEMENT_LIMIT_US`. */
+  readonly statementLimitUs?: number;
 }
+
+/** No statement takes more of the run than this, and one that needs half of it once is skipped. */
+export const STATEMENT_LIMIT_US = 10 * SECOND_US;
+
+/** On narrow rows, the one statement in twenty that is slower would take most of the time. */
+const NARROW_LIMIT = { statementLimitUs: 3 * SECOND_US };
 
 /** The tables that a search runs on, and its effort. */
 export interface SearchProfile {
@@ -76,8 +84,8 @@ const ON_REAL_SERVER: SearchProfile = {
   effortIn(round) {
     if (hasWideRows(round)) return { candidates: 2, executions: 1, afterSpill: 0, withoutEvent: 2 };
     return round === 0
-      ? { candidates: 1, executions: 2, afterSpill: 2, withoutEvent: 4 }
-      : { candidates: 2, executions: 4, afterSpill: 5, withoutEvent: 2 };
+      ? { candidates: 1, executions: 2, afterSpill: 2, withoutEvent: 4, ...NARROW_LIMIT }
+      : { candidates: 2, executions: 4, afterSpill: 5, withoutEvent: 2, ...NARROW_LIMIT };
   },
 };
 

@@ -17,13 +17,13 @@ import { Damage } from './execute/damage.ts';
 import { comparePlans, type ExplainedScenario, ScenarioRunner } from './execute/scenario-runner.ts';
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
-import { runProbes } from './probes.ts';
+import { runProbes } from './probes/probes.ts';
 import type { ScriptJob } from './scripts/script-session.ts';
-import type { SearchProfile } from './search-profile.ts';
+import { type SearchProfile, STATEMENT_LIMIT_US } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
 import { SharedSearch } from './shared-search.ts';
-import { STATEMENT_LIMIT_US, StatementPressure } from './statement-pressure.ts';
+import { StatementPressure } from './statement-pressure.ts';
 import { StorageEdge } from './storage-edge.ts';
 
 const RETRY_US = SECOND_US / 2;
@@ -84,8 +84,8 @@ export class MemorySearch extends CaseClient {
     this.isProbeDue = this.roundNumber === 0;
     // The settings of later rounds depend on the variables that the server has.
     if (this.roundNumber > 0) this.offers = await this.readOffers();
-    // Scripts need none of these tables, and the other jobs can run theirs during the probes.
-    if (hasScripts && hasOthers) return;
+    // Scripts need none of these tables, and the other jobs need not wait for the probes.
+    if (hasOthers && (hasScripts || this.isProbeDue)) return;
     const { tables, server } = await this.newRound();
     this.round = { tables, server };
     if (this.isProbeDue) await this.probe();
@@ -201,7 +201,7 @@ export class MemorySearch extends CaseClient {
   }
 
   private get statementLimitUs(): number {
-    return STATEMENT_LIMIT_US * this.slowdown;
+    return this.profile.effortIn(this.roundNumber).statementLimitUs ?? STATEMENT_LIMIT_US;
   }
 
   private query(sql: string): Promise<QueryResult> {
@@ -259,7 +259,7 @@ export class MemorySearch extends CaseClient {
           return runner.explain(candidate);
         },
       );
-      const reference = await runner.reference(chosen, STATEMENT_LIMIT_US / 2);
+      const reference = await runner.reference(chosen, this.statementLimitUs / 2);
       this.report(reference.record, invokedAtUs);
       if (reference.observed.result === undefined) return false;
       const { sql } = reference.scenario;
@@ -278,7 +278,7 @@ export class MemorySearch extends CaseClient {
       return false;
     } finally {
       const isVariant = scenario?.referenceSql !== undefined;
-      const tookUs = Math.min(ctx.nowUs() - invokedAtUs, this.statementLimitUs);
+      const tookUs = Math.min(ctx.nowUs() - invokedAtUs, this.statementLimitUs * this.slowdown);
       rotation.spend(tookUs, isVariant, turns?.hasMetAll !== false);
       if (!isVariant) this.statements++;
     }
@@ -338,7 +338,8 @@ export class MemorySearch extends CaseClient {
       roundNumber,
       tables,
       offers,
-      limitUs: statementLimitUs,
+      limitUs: statementLimitUs * this.slowdown,
+      referenceLimitUs: statementLimitUs / 2,
       isOver,
       report: (record, invokedAtUs) => this.report(record, invokedAtUs),
     });

@@ -39,8 +39,15 @@ export interface ServerAccess {
   configure?(settings: ServerSettings): Promise<boolean>;
   /**
    * Brings the server to `tidb_server_memory_limit`, and resolves to the function that undoes it.
+   *
+   * @param needBytes of the statement
    */
   tightenMemoryLimit?(needBytes: number): Promise<() => Promise<void>>;
+  /**
+   * The same, but the heap stays above the limit whatever the server cancels. Absent if the server
+   * has other clients.
+   */
+  exceedMemoryLimit?(): Promise<() => Promise<void>>;
   /**
    * Notes the state of a new session, and resolves to the function that compares it with that once
    * it has no transaction. Absent on the simulation, which audits every statement itself.

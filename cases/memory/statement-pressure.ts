@@ -1,4 +1,3 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import { type ExecutionRecord, hasResult, wroteToDisk } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
@@ -20,11 +19,11 @@ import type { ServerOffers } from './server-offers.ts';
 import type { SharedSearch } from './shared-search.ts';
 import type { StorageEdge } from './storage-edge.ts';
 
-/** No statement takes more of the run than this, and one that needs half of it once is skipped. */
-export const STATEMENT_LIMIT_US = 10 * SECOND_US;
-
 /** Executions of a statement that approaches a full storage. */
 const STORAGE_STEPS = 7;
+
+/** Few KILLs meet a phase such as a spill, and an execution that is killed costs little. */
+const KILLS_OF_VARIANT = 4;
 
 /** What a job of the search provides for one statement. */
 interface StatementJob {
@@ -37,8 +36,10 @@ interface StatementJob {
   readonly roundNumber: number;
   readonly tables: Tables;
   readonly offers: ServerOffers;
-  /** `STATEMENT_LIMIT_US`, extended for a slow server. */
+  /** The time of the statement, extended for a slow server. */
   readonly limitUs: number;
+  /** The limit of its execution without pressure, which the runner extends. */
+  readonly referenceLimitUs: number;
   readonly isOver: () => boolean;
   readonly report: (record: ExecutionRecord, invokedAtUs: number) => ContractViolation[];
 }
@@ -48,8 +49,8 @@ export class StatementPressure {
   constructor(private readonly job: StatementJob) {}
 
   async referenceOf(scenario: Scenario): Promise<ReferenceExecution> {
-    const { runner } = this.job;
-    return runner.reference(await runner.explain(scenario), STATEMENT_LIMIT_US / 2);
+    const { runner, referenceLimitUs } = this.job;
+    return runner.reference(await runner.explain(scenario), referenceLimitUs);
   }
 
   async apply(reference: ReferenceExecution): Promise<void> {
@@ -90,7 +91,7 @@ export class StatementPressure {
     else if (!ctx.isVirtual) await this.analyze(reference, reference.scenario);
   }
 
-  /** Lowers the quota until it cancels, then tries a KILL. False after a hang or at the end. */
+  /** Lowers the quota until it cancels, then tries KILLs. False after a hang or at the end. */
   async lowerQuota(reference: ReferenceExecution): Promise<boolean> {
     const steps = this.stepsFor(reference);
     for (const pressure of steps.falling()) {
@@ -100,7 +101,10 @@ export class StatementPressure {
       if (!hasResult(executed.record)) break;
       steps.learn(executed);
     }
-    await this.execute(reference, steps.forKill());
+    for (let left = KILLS_OF_VARIANT; left > 0 && !this.job.isOver(); left--) {
+      const { record } = await this.execute(reference, steps.forKill());
+      if (record.ending === 'hung') return false;
+    }
     return true;
   }
 

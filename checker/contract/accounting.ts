@@ -4,9 +4,8 @@
  */
 
 import { formatSize } from '../../base/size.ts';
-import { type ExecutionRecord, hasResult } from './execution.ts';
+import { type ExecutionRecord, hasResult, suspectsOf } from './execution.ts';
 import type { ContractViolation } from './finding.ts';
-import { suspectsAmong } from './operators.ts';
 import { SPILLS_OFF } from './scenario.ts';
 
 /** The symptoms of a session that has kept something of its statement. */
@@ -111,7 +110,7 @@ function spillWithoutBreach(record: ExecutionRecord): ContractViolation | undefi
     kind: 'excess memory',
     rule: 'quota.no-leak.spill',
     symptom: isSpillOff ? 'spilled although turned off' : 'spilled below the quota',
-    suspects: suspectsAmong(record.operators, record.spilledBy),
+    suspects: suspectsOf(record),
     expected: 'a spill only at the quota, and only if spills are turned on',
     observed: `the statement wrote ${formatSize(diskBytes)} to disk, although ${although}`,
   };
@@ -140,7 +139,7 @@ function unenforcedStorageQuota(record: ExecutionRecord): ContractViolation | un
     kind: 'excess memory',
     rule: 'quota.tmp-storage',
     symptom: 'beyond tmp-storage-quota',
-    suspects: suspectsAmong(record.operators, record.spilledBy),
+    suspects: suspectsOf(record),
     expected: `an error once the temporary storage exceeds ${formatSize(limitBytes)}`,
     observed: `the statement wrote ${formatSize(diskBytes)} to disk, although tmp-storage-quota was ${formatSize(limitBytes)}, and completed`,
   };

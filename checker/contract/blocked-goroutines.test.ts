@@ -134,3 +134,19 @@ describe('an Apply that cannot close', () => {
     ]);
   });
 });
+
+test('a stall below two projections is named after the join that delivers nothing', () => {
+  const NEXT = 'executor/internal/exec.Next';
+  const WAITING = 'executor.(*ProjectionExec).parallelExecute';
+  const STARTING = 'executor.(*ProjectionExec).prepare';
+  const blocked = [
+    goroutine('chan receive', WAITING, NEXT, 'server.(*Server).Run'),
+    goroutine('chan receive', WAITING, NEXT, STARTING),
+    goroutine('select', 'executor/join.(*IndexLookUpJoin).getFinishedTask', NEXT, STARTING),
+  ];
+  const stall: Seen = { ending: 'timed out', operators: ['IndexJoin'], blocked };
+  const name = 'hang: no progress until KILL at join.IndexLookUpJoin.getFinishedTask';
+  expect(findingsOf([stall])).toEqual([`1 ${name}`]);
+  const accepted = findingsOf([stall], 'hang: no progress until KILL in IndexJoin');
+  expect(accepted).toEqual([expect.stringContaining('(expected)')]);
+});

@@ -89,7 +89,7 @@ export function hungStack(stacks: readonly string[]): string | undefined {
 
 /** Whether a worker was started by the kind of operator in which another goroutine waits. */
 function fetchesInputFor(worker: string, waiting: string): boolean {
-  const operator = /\(\*\w+Exec(?:utor)?\)/.exec(waiting)?.[0];
+  const operator = /\(\*\w+(?:Exec|Executor|Join)\)/.exec(waiting)?.[0];
   const origin = worker.split(CALLS_OPERATOR).at(-1) ?? '';
   return operator !== undefined && origin.includes(operator);
 }

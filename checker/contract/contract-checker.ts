@@ -10,6 +10,7 @@ import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { usesLimitedStorage } from './accounting.ts';
 import { INDEX_ALARM } from './alarms.ts';
+import { isFarAboveQuota } from './excess-memory.ts';
 import {
   type ExecutionRecord,
   hasResult,
@@ -20,7 +21,7 @@ import {
 import type { ContractFinding, ContractViolation } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { IndexAlarms } from './index-alarms.ts';
-import { isFarAboveQuota, judge } from './judge.ts';
+import { judge } from './judge.ts';
 import { withKnownDefect } from './known-defects.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
 import { folderNameOf, signatureOf } from './signature.ts';

@@ -2,6 +2,7 @@ import { ER } from '../../base/error-codes.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
 import type { Excuse } from '../causes/fault-periods.ts';
 import { type Symptom, symptomsOfError } from '../errors/symptoms.ts';
+import { suspectsAmong } from './operators.ts';
 import type { Scenario, SecondEvent } from './scenario.ts';
 
 /**
@@ -304,4 +305,9 @@ export function symptomsOf({
   if (event === 'disconnect') return [];
   if (ending === 'disconnected' || session === 'closed') return ['lost connection'];
   return ending === 'failed' ? symptomsOfError(error) : [];
+}
+
+/** The operators that a symptom without a stack may come from. */
+export function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[] {
+  return suspectsAmong(operators, spilledBy);
 }

@@ -1,14 +1,14 @@
 import { cached } from '../../base/cached.ts';
 import type { SignatureParts } from '../../rules/identity.ts';
 import { circumstancesOf } from './circumstances.ts';
-import { type ExecutionRecord, hasDegraded, wroteToDisk } from './execution.ts';
+import { isMarginalExcess } from './excess-memory.ts';
+import { type ExecutionRecord, hasDegraded, suspectsOf, wroteToDisk } from './execution.ts';
 import {
   type ContractFinding,
   type ContractViolation,
   KNOWN_DEFECTS,
   worstFirst,
 } from './finding.ts';
-import { isMarginalExcess } from './judge.ts';
 import {
   acceptableDefects,
   isNamed,
@@ -16,9 +16,9 @@ import {
   seenSignatures,
   signaturesToExpect,
 } from './known-defects.ts';
-import { suspectsAmong } from './operators.ts';
 import { hasValueOf } from './panics.ts';
-import { isPlainSql, withSavedRows } from './scenario.ts';
+import { withSavedRows } from './scenario.ts';
+import { isPlainSql } from './scenario-sql.ts';
 import { folderNameOf, signatureOf, sufficientParts, sufficientSignatures } from './signature.ts';
 import type { TidbDefect } from './tidb-defects.ts';
 
@@ -133,7 +133,7 @@ export class FindingGroups {
   /** Notes an execution without a violation, which speaks for its operator if it has only one. */
   addClean(record: ExecutionRecord): void {
     if (!hasDegraded(record)) return;
-    const [operator, ...others] = suspectsAmong(record.operators, record.spilledBy);
+    const [operator, ...others] = suspectsOf(record);
     if (operator !== undefined && others.length === 0)
       this.cleanAlone.set(operator, (this.cleanAlone.get(operator) ?? 0) + 1);
   }

@@ -28,13 +28,13 @@ import { codeOf, isRuntimeError, lacksType, quotaEnding } from '../errors/errors
 import { isClusterError, symptomsOfError } from '../errors/symptoms.ts';
 import { accountingViolations } from './accounting.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
-import { hungStack, stuckFrames, unclosedOwners, waitsForReader } from './blocked-goroutines.ts';
 import { degradation } from './degradation.ts';
-import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
+import { unenforcedQuota, unenforcedServerLimit, untrackedMemory } from './excess-memory.ts';
+import { type ExecutionRecord, isBreaching, suspectsOf } from './execution.ts';
 import { type ContractViolation, type IsExpected, PARTIAL_WRITE, worstFirst } from './finding.ts';
-import { keepsParameter, tidbFrames, topFrame } from './go-stack.ts';
+import { hang, stall } from './hangs.ts';
+import { leaks } from './leaks.ts';
 import { needlessCancellation } from './needless-cancellation.ts';
-import { chunkWritersAmong, holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
 import {
   closesConnection,
   crashViolation,
@@ -44,13 +44,7 @@ import {
   panicViolation,
 } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
-import {
-  CLOSED_BY_KILL,
-  DIFFERENT_ROWS,
-  GOROUTINES,
-  MISSING_ROWS,
-  symptomOfText,
-} from './signature.ts';
+import { CLOSED_BY_KILL, DIFFERENT_ROWS, MISSING_ROWS, symptomOfText } from './signature.ts';
 import { triggersOf } from './triggers.ts';
 
 const MIB = 2 ** 20;
@@ -79,6 +73,7 @@ export function judge(
     hang(record) ?? stall(record),
     ...(isLeakExplained ? [] : [...leaks(record), ...accountingViolations(record)]),
     unenforcedQuota(record),
+    unenforcedServerLimit(record),
     untrackedMemory(record),
     degradation(record),
     needlessCancellation(record),
@@ -92,10 +87,6 @@ export function judge(
     ...(crash ? [crash] : ofLiveServer()),
   ];
   return violations.filter((violation) => violation !== undefined).sort(worstFirst);
-}
-
-function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[] {
-  return suspectsAmong(operators, spilledBy);
 }
 
 function differenceOf(record: ExecutionRecord): string {
@@ -205,173 +196,6 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractVio
     symptom: 'connection lost',
     observed: `${isBreaching(record) ? 'exceeding the memory quota' : 'the server'} closed the connection${error ? `: ${error}` : ''}`,
     caveat: record.sessionCaveat ?? (ending === 'disconnected' ? errorCaveat : undefined),
-  };
-}
-
-function hang(record: ExecutionRecord): ContractViolation | undefined {
-  const { ending, error, blocked = [], spinning } = record;
-  if (ending !== 'hung') return undefined;
-  const facts = {
-    kind: 'hang',
-    rule: 'quota.ends',
-    expected: 'a result, a cancellation, or an end after KILL',
-    observed: `the statement never ended: ${error}`,
-  } as const;
-  const loop = topFrame(spinning ?? '');
-  if (spinning !== undefined && loop !== undefined)
-    return { ...facts, symptom: loop, stack: spinning };
-  const frame = topFrame(hungStack(blocked) ?? '');
-  return frame === undefined
-    ? { ...facts, symptom: 'KILL has no effect', suspects: suspectsOf(record) }
-    : { ...facts, symptom: frame, stack: blocked.join('\n\n') };
-}
-
-/** Longer than a lock wait, which is the longest that a healthy simulated statement is idle. */
-export const MAX_IDLE_SECONDS = 55;
-
-/** Unlike a wait in SLEEP or for the memory arbitrator, these end only by another worker's step. */
-const AMONG_WORKERS = /^(?:executor|store\/copr|util\/(?:chunk|channel))\b/;
-
-/** Without the trackers or goroutine dumps, a statement that KILL ends may only have been slow. */
-function stall(record: ExecutionRecord): ContractViolation | undefined {
-  const { ending, error, idleSeconds, seconds = 0, blocked = [], excuse } = record;
-  if (ending !== 'timed out' || excuse !== undefined) return undefined;
-  const facts = {
-    kind: 'hang',
-    rule: 'quota.ends',
-    symptom: 'no progress until KILL',
-    expected: 'a result or a cancellation',
-  } as const;
-  if (
-    blocked.length > 0 &&
-    blocked.every((stack) => AMONG_WORKERS.test(tidbFrames(stack)[0] ?? ''))
-  ) {
-    const observed = 'the statement hung: all its goroutines were blocked, until it was killed';
-    const suspects = suspectsOf(record);
-    const stalled = { ...facts, observed, suspects, stack: blocked.join('\n\n') };
-    // Whatever operators are above a reader that delivers nothing, they only wait for their input.
-    const reader = blocked.find(waitsForReader);
-    if (reader === undefined) return stalled;
-    const symptom = `${facts.symptom} at ${topFrame(reader)}`;
-    return { ...stalled, symptom, suspects: [] };
-  }
-  const secondsUntilKill = seconds - (record.secondsAfterKill ?? 0);
-  if ((idleSeconds ?? secondsUntilKill) <= MAX_IDLE_SECONDS) return undefined;
-  if (idleSeconds === undefined)
-    return {
-      ...facts,
-      observed: `the statement timed out (${error})`,
-      caveat: 'it may only be slow',
-    };
-  const observed = `the statement hung: it allocated nothing for ${idleSeconds} s, until it was killed`;
-  return { ...facts, observed };
-}
-
-/** A statement that is still running has a right to its files, and a killed server leaves them. */
-function leaks(record: ExecutionRecord): ContractViolation[] {
-  const { ending, leakedFiles = 0, leakedGoroutines: stacks = [], excuse } = record;
-  if (ending === 'hung' || excuse?.symptom === 'lost connection') return [];
-  const violations: ContractViolation[] = [];
-  if (leakedFiles > 0) {
-    const suspects = suspectsOf(record);
-    violations.push({
-      kind: 'leak',
-      rule: 'quota.no-leak.files',
-      symptom: 'temporary files',
-      suspects: record.leaksOnlyChunks ? chunkWritersAmong(suspects) : suspects,
-      expected: 'no temporary file remains after the statement',
-      observed: `the statement leaked ${counted(leakedFiles, 'temporary file')}`,
-    });
-  }
-  if (record.leakedWorkers !== undefined) {
-    violations.push({
-      kind: 'leak',
-      rule: 'quota.no-leak.goroutines',
-      symptom: 'coprocessor workers',
-      expected: 'no worker of the statement remains after its connection has closed',
-      observed: `the statement left ${counted(record.leakedWorkers, 'coprocessor worker')} running`,
-    });
-  }
-  return stacks.length > 0 ? [...violations, leakedGoroutines(stacks)] : violations;
-}
-
-/** The stacks do not show which operator has left its input open, so they name only that input. */
-function leakedGoroutines(stacks: readonly string[]): ContractViolation {
-  const facts = {
-    kind: 'leak',
-    rule: 'quota.no-leak.goroutines',
-    expected: 'no goroutine of the statement remains after its connection has closed',
-    stack: stacks.join('\n\n'),
-  } as const;
-  const frames = stuckFrames(stacks);
-  const byFrame = frames.map((frame) => `${GOROUTINES} at ${frame}`);
-  const [owner, ...above] = unclosedOwners(stacks);
-  if (owner === undefined) {
-    const observed = `the statement left goroutines that stay blocked in ${frames[0] ?? 'TiDB'}`;
-    return { ...facts, symptom: byFrame[0] ?? GOROUTINES, observed };
-  }
-  return {
-    ...facts,
-    symptom: `${GOROUTINES} of ${owner}`,
-    includes: [...above.map((one) => `${GOROUTINES} of ${one}`), ...byFrame],
-    observed: `the statement never closed a part of its plan: the workers of ${owner} stay blocked`,
-  };
-}
-
-/**
- * Operators allocate whole chunks, so one chunk of wide rows may exceed any quota. On a real
- * v8.5.0, a statement that completed held at most 7 MiB more than its quota. The factor allows for
- * one response just below the quota, together with the somewhat larger copy that an operator makes
- * of it. A cancelled statement has no such bound: its peak includes all responses in flight.
- */
-function allowedPeak({ quotaBytes, shieldedBytes = 0 }: ExecutionRecord): number {
-  return shieldedBytes + Math.max(quotaBytes + 8 * MIB, 2.25 * quotaBytes + MIB);
-}
-
-export function isFarAboveQuota(record: ExecutionRecord): boolean {
-  const { quotaBytes, memoryBytes = 0 } = record;
-  return quotaBytes > 0 && memoryBytes > allowedPeak(record);
-}
-
-/** Whether a peak is so near the bound that a reader would dismiss it as an example. */
-export function isMarginalExcess(record: ExecutionRecord): boolean {
-  const { memoryBytes = 0 } = record;
-  return isFarAboveQuota(record) && memoryBytes < 1.5 * allowedPeak(record);
-}
-
-function unenforcedQuota(record: ExecutionRecord): ContractViolation | undefined {
-  const { memoryBytes = 0, enforcement } = record;
-  if (enforcement !== 'cancels' || !hasResult(record) || !isFarAboveQuota(record)) return undefined;
-  return {
-    kind: 'excess memory',
-    rule: 'quota.enforced',
-    symptom: 'not cancelled',
-    suspects: spillActionsAmong(record.operators, record.spilledBy),
-    expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(record))}`,
-    observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
-    caveat: record.peakCaveat,
-  };
-}
-
-/** Trackers estimate, and leave out the buffers of readers and the chunks between operators. */
-const UNTRACKED = { factor: 3, bytes: 32 * MIB };
-
-function untrackedMemory(record: ExecutionRecord): ContractViolation | undefined {
-  const { liveMemory, memoryBytes, quotaBytes } = record;
-  if (liveMemory === undefined || memoryBytes === undefined || quotaBytes === 0) return undefined;
-  const { bytes, stack } = liveMemory;
-  if (bytes <= Math.max(quotaBytes, UNTRACKED.factor * memoryBytes) + UNTRACKED.bytes)
-    return undefined;
-  const isParameter = keepsParameter(stack);
-  return {
-    kind: 'excess memory',
-    rule: 'quota.enforced',
-    // The stack is that of the allocation, which is seldom in the operator that keeps the rows.
-    symptom: isParameter ? 'untracked long parameter' : 'untracked',
-    suspects: isParameter ? [] : holdersAmong(record.operators),
-    expected: 'the memory that a statement holds counts against its quota',
-    observed: `the statement held at least ${formatSize(bytes)}, of which it tracked ${formatSize(memoryBytes)}`,
-    stack,
   };
 }
 

@@ -1,4 +1,4 @@
-/** Judges the probes of `cases/memory/probes.ts`, whose cancellations can be known to be wrong. */
+/** Judges the probes of `cases/memory/probes/`, whose cancellations can be known to be wrong. */
 import { formatSize } from '../../base/size.ts';
 import { quotaOutcomeOf } from './degradation.ts';
 import { type ExecutionRecord, wroteToDisk } from './execution.ts';
@@ -6,13 +6,15 @@ import type { ContractViolation } from './finding.ts';
 
 const FACTS = { kind: 'wrong error', rule: 'quota.clean-cancel' } as const;
 
+export const WRONG_VICTIM = 'the server limit cancelled a smaller statement';
+
 export function needlessCancellation(record: ExecutionRecord): ContractViolation | undefined {
   const { scenario, sparedBytes, memoryBytes } = record;
   if (memoryBytes === undefined) return undefined;
   if (sparedBytes !== undefined) {
     return {
       ...FACTS,
-      symptom: 'the server limit cancelled a smaller statement',
+      symptom: WRONG_VICTIM,
       expected: 'tidb_server_memory_limit first cancels the statement that holds most',
       observed: `the server first cancelled a statement with ${formatSize(memoryBytes)}, while another held ${formatSize(sparedBytes)}`,
     };

@@ -2,7 +2,7 @@
 import { headOf } from '../../base/sql-text/kind.ts';
 import { depthsOf, keywordAt, tokensOf } from '../../base/sql-text/tokens.ts';
 import type { ContractFinding } from './finding.ts';
-import type { Scenario } from './scenario.ts';
+import type { Protocol, Scenario } from './scenario.ts';
 
 const MIB = 2 ** 20;
 const QUERY_QUOTA = 'tidb_mem_quota_query';
@@ -24,6 +24,16 @@ export function isRepeatable(
   finding: ContractFinding,
 ): finding is ContractFinding & { readonly scenario: Scenario } {
   return finding.scenario !== undefined && finding.scenario.lacksRows !== true;
+}
+
+export function usesCursor(protocol: Protocol | undefined): boolean {
+  return protocol === 'cursor' || protocol === 'reopened cursor';
+}
+
+/** Whether a SQL client can repeat the scenario alone. */
+export function isPlainSql({ event, protocol }: Scenario): boolean {
+  const isSetting = event === undefined || event === 'full storage' || event === 'time limit';
+  return isSetting && !usesCursor(protocol);
 }
 
 export function isAnalyze(sql: string): boolean {

@@ -24,8 +24,13 @@ export interface ServerSettings {
   readonly globals?: readonly string[];
 }
 
-/** How a client receives a result: as text, from a prepared statement, or through a cursor. */
-export type Protocol = 'text' | 'prepared' | 'cursor';
+/**
+ * How a client receives a result: as text, from a prepared statement, or through a cursor. To
+ * reopen a cursor, the client fetches one row and then executes the query again.
+ */
+export const PROTOCOLS = ['text', 'prepared', 'cursor', 'reopened cursor'] as const;
+
+export type Protocol = (typeof PROTOCOLS)[number];
 
 /** What sets a statement's quota, if not the session variable. A binding adds the hint SET_VAR. */
 export type QuotaSource = 'global variable' | 'MEMORY_QUOTA' | 'SET_VAR' | 'binding';
@@ -105,6 +110,11 @@ export interface Scenario {
   readonly onBase?: BaseOutcome;
   /** The operator that is known to hold most of its memory. It then cannot be reduced either. */
   readonly mustSpill?: string;
+  /**
+   * Present if it keeps growing while the heap stays above the server limit, and the other sessions
+   * retry what is cancelled. It then cannot be reduced either.
+   */
+  readonly mustCancel?: true;
 }
 
 /** The scenario with nothing left of its pressure but its quota. */
@@ -113,10 +123,9 @@ export function withOnlyQuota(scenario: Scenario): Scenario {
   return rest;
 }
 
-/** Whether a SQL client can repeat it alone. */
-export function isPlainSql({ event, protocol }: Scenario): boolean {
-  const isSetting = event === undefined || event === 'full storage' || event === 'time limit';
-  return isSetting && protocol !== 'cursor';
+/** Equal for scenarios that can follow each other without a restart, and without new tables. */
+export function environmentOf(scenario: Scenario | undefined): string {
+  return JSON.stringify([scenario?.server, scenario?.setup]);
 }
 
 /** The scenario for an empty database, if the rows that it has borrowed were saved. */

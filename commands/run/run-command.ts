@@ -13,6 +13,7 @@ import type { RunState } from '../../runner/phases/input-and-result.ts';
 import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { parseJobs } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
+import { optimiseLate, SHORT_RUN_US } from '../../runner/run/compiler.ts';
 import { describeCost, rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { type Progress, progressOn, SILENT } from '../../runner/run/progress.ts';
 import { isCutOff, timeLimitOf } from '../../runner/run/time-limit.ts';
@@ -55,6 +56,7 @@ export async function runCommand(
   const rows = hasPast ? loadedRows(ledgerOptions(options)) : accounts;
   const isLarge = rows >= MANY_ROWS && targetOf(options).isSimulated;
   if (isLarge && !isSupervised()) return supervise();
+  if (targetOf(options).isSimulated && options.runTimeUs <= SHORT_RUN_US) optimiseLate();
   const hasBase = options.base !== undefined;
   const shown =
     flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs, hasBase);

@@ -3,6 +3,7 @@
 import { count, counted } from '../../base/counted.ts';
 import type { BriefFinding, Rate } from '../../checker/contract/finding.ts';
 import { oneLine } from '../terminal/terminal.ts';
+import { fill } from '../terminal/wrap.ts';
 
 const LINE_COLUMNS = 80;
 const RATE_COLUMNS = '30 of 30  '.length;
@@ -21,18 +22,20 @@ function columns(build: string, base: string, text: string): string {
   return build.padEnd(RATE_COLUMNS) + base.padEnd(RATE_COLUMNS) + text;
 }
 
-/** The remarks get a line of their own if they do not fit beside the signature. */
+/** A long signature goes on in its own column. */
 function failingLines({ signature, label }: BriefFinding): string[] {
   const rateText = (rate?: Rate): string => (rate?.of ? `${rate.failed} of ${rate.of}` : '-');
   const remarks = [
     label?.name === 'regression' ? undefined : (label?.name ?? 'not compared'),
     label?.changedLine?.split('/').at(-1),
   ].filter(Boolean);
-  const line = columns(rateText(label?.build), rateText(label?.base), oneLine(signature));
-  if (remarks.length === 0) return [line];
-  const remark = oneLine(`(${remarks.join(', ')})`);
-  const whole = `${line} ${remark}`;
-  return whole.length <= LINE_COLUMNS ? [whole] : [line, columns('', '', remark)];
+  const words = oneLine(signature).split(' ');
+  if (remarks.length > 0) words.push(oneLine(`(${remarks.join(', ')})`));
+  const [first = '', ...rest] = fill(words, LINE_COLUMNS - 2 * RATE_COLUMNS, '');
+  return [
+    columns(rateText(label?.build), rateText(label?.base), first),
+    ...rest.map((line) => columns('', '', line)),
+  ];
 }
 
 /** The first line of the result has counted the labels. */

@@ -48,6 +48,7 @@ export function missingPartOf({ scenario, rule, sql }: ContractFinding): string 
 const PROTOCOL_STEPS: Readonly<Partial<Record<Protocol, string>>> = {
   prepared: 'prepare the statement with COM_STMT_PREPARE',
   cursor: 'read the result through a cursor (COM_STMT_FETCH)',
+  'reopened cursor': 'fetch one row through a cursor, and execute the statement again',
 };
 
 /** The steps that a SQL client cannot take, as a sentence; undefined if there are none. */
@@ -62,14 +63,14 @@ export function extraStepOf(finding: ContractFinding): string | undefined {
   return steps.length === 0 ? undefined : `SQL alone does not show it: ${steps.join(', and ')}.`;
 }
 
-function eventStepOf({ event, eventAt }: Scenario): string | undefined {
+function eventStepOf({ event, eventAt, mustCancel }: Scenario): string | undefined {
+  const retries = mustCancel ? ', of which two retry it at once,' : '';
   const when = `${eventAt} ms after the statement under the quota begins`;
   const steps: Partial<Record<SecondEvent, string>> = {
     KILL: `send KILL QUERY from another connection ${when}`,
     disconnect: `close the connection ${when}`,
     'slow reader': `stop reading the result for ${eventAt} ms after its first row`,
-    'server limit':
-      'run the query in three sessions while the server is above tidb_server_memory_limit',
+    'server limit': `run the query in three sessions${retries} while the server is above tidb_server_memory_limit`,
     'forced spill': `force a spill at allocation ${eventAt}`,
     'forced cancellation': `force a cancellation at allocation ${eventAt}`,
   };

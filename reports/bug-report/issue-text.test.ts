@@ -96,6 +96,10 @@ test.each([
   [{ protocol: 'prepared' }, /quota_query = 4096"\);\s+test\(db.*db\.prepareStatement/s],
   [{ protocol: 'cursor' }, /useCursorFetch=true.*setFetchSize\(1000\)/s],
   [
+    { protocol: 'reopened cursor' },
+    /useCursorFetch=true.*executeQuery\(\)\.next\(\);.*s\.execute\(/s,
+  ],
+  [
     { protocol: 'prepared', sql: "SELECT /*?*/ 7, /*?*/ REPEAT('x', 9)" },
     /"SELECT \?, \?".*setLong\(1, 7L\).*setCharacterStream\(2, .*"x"\.repeat\(9\)/s,
   ],

@@ -4,7 +4,7 @@
  */
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
-import { preparedForm } from '../../checker/contract/scenario-sql.ts';
+import { preparedForm, usesCursor } from '../../checker/contract/scenario-sql.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { extraStepOf, missingPartOf, serverNeedOf, whereToLook } from './finding-words.ts';
 import { PROGRAM_COMMAND } from './repro-commands.ts';
@@ -48,7 +48,7 @@ export function programCodeOf(finding: ContractFinding): string | undefined {
   const options = [
     TEXT_OPTIONS,
     ...(isBinary(scenario) ? [BINARY_OPTIONS] : []),
-    ...(scenario.protocol === 'cursor' ? ['useCursorFetch=true'] : []),
+    ...(usesCursor(scenario.protocol) ? ['useCursorFetch=true'] : []),
   ];
   const body = [
     `String url = "jdbc:mysql://" + args[0] + "?${options.join('&')}";`,
@@ -102,7 +102,8 @@ const KILL_PREPARATION: readonly string[] = [
 ];
 
 /** An idle session fills the heap with variables, which no tracker counts and no kill frees. */
-function atServerLimit(text: string, { settings }: Scenario): string[] {
+function atServerLimit(text: string, { settings, mustCancel }: Scenario): string[] {
+  const work = mustCancel ? '{ for (int n = 0; n < 2; n++) test(busy, sql); }' : 'test(busy, sql)';
   return [
     `String sql = ${text};`,
     'Connection idle = DriverManager.getConnection(url);',
@@ -112,8 +113,9 @@ function atServerLimit(text: string, { settings }: Scenario): string[] {
     'for (int i = 0; i < 2; i++) {',
     '  Connection busy = DriverManager.getConnection(url);',
     ...settings.map((setting) => `  run(busy, ${literal(setting)});`),
-    '  new Thread(() -> test(busy, sql)).start();',
+    `  new Thread(() -> ${work}).start();`,
     '}',
+    ...(mustCancel ? ['Thread.sleep(500);'] : []),
     'test(db, sql);',
     'run(idle, "SET GLOBAL tidb_server_memory_limit = DEFAULT");',
     'run(idle, "SET GLOBAL tidb_server_memory_limit_sess_min_size = DEFAULT");',
@@ -125,13 +127,15 @@ function testMethod(scenario: Scenario): string {
   const { protocol, event, eventAt, isOrdered } = scenario;
   const isSlow = event === 'slow reader';
   const streamed = isSlow ? 'Integer.MIN_VALUE' : undefined;
-  const fetchSize = protocol === 'cursor' ? '1000' : streamed;
+  const fetchSize = usesCursor(protocol) ? '1000' : streamed;
+  const bindings = isBinary(scenario) ? bindingsOf(scenario) : [];
   const lines = [
     isBinary(scenario)
       ? 'PreparedStatement s = db.prepareStatement(sql);'
       : 'Statement s = db.createStatement();',
-    ...(isBinary(scenario) ? bindingsOf(scenario) : []),
+    ...bindings,
     fetchSize !== undefined && `s.setFetchSize(${fetchSize});`,
+    ...(protocol === 'reopened cursor' ? ['s.executeQuery().next();', ...bindings] : []),
     `ResultSet r = s.execute(${isBinary(scenario) ? '' : 'sql'}) ? s.getResultSet() : null;`,
     'long rows = r == null ? s.getUpdateCount() : 0, checksum = 0;',
     'for (; r != null && r.next(); rows++) {',

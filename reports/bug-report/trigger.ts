@@ -39,6 +39,7 @@ const MAX_FEATURES = 4;
 const PROTOCOLS: Readonly<Partial<Record<Protocol, string>>> = {
   prepared: 'prepared with COM_STMT_PREPARE',
   cursor: 'read through a cursor',
+  'reopened cursor': 'executed again while its cursor is open',
 };
 
 const QUOTA_SOURCES: Readonly<Record<QuotaSource, string>> = {

@@ -63,28 +63,27 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     seededDefects(summary),
     ...warningsOf(summary).map((text) => `warning: ${text}`),
   ];
+  const rows = [...rowsOfRun(report), testedRow(situationsOfRun(report))];
   const time = { name: 'time', lines: [lengthOfRun(report, verdict === 'invalid')] };
-  const rows = rowLines([...rowsOfRun(report), testedRow(situationsOfRun(report)), time], options);
+  const timed = rowLines([...rows, time], options);
   const closing = closingLines(report, options, shown[0]?.command);
-  const text = sections(
+  const opening = [
     head,
     ...failureLines(shown, options),
     notes.map((line) => line && prose(line)),
     findingsLines(summary.findings, options.verbose).map((line) => fitted(options, line)),
-    // After a valid run only the report follows, which needs no paragraph of its own.
-    ...(verdict === 'valid' ? [[...rows, ...closing]] : [rows, closing]),
-  );
-  return verdict === 'valid' && !options.verbose
-    ? shortened(text, rowLines([time], options))
-    : text;
+  ];
+  if (verdict !== 'valid') return sections(...opening, timed, closing);
+  // After a valid run only the report follows, which needs no paragraph of its own.
+  const spaced = sections(...opening, [...timed, ...closing]);
+  if (options.verbose) return spaced;
+  const dense = (lines: readonly string[]): string =>
+    sections([...opening.flat(), ...lines, ...closing]);
+  return [spaced, dense(timed), dense(rowLines(rows, options))].find(fits) ?? dense(timed);
 }
 
-function shortened(text: string, timeLines: readonly string[]): string {
-  const fits = (some: string): boolean => some.trimEnd().split('\n').length <= VALID_LINES;
-  if (fits(text)) return text;
-  const dense = text.replaceAll('\n\n', '\n');
-  const withoutTime = dense.replace(`${timeLines.join('\n')}\n`, '');
-  return !fits(dense) && fits(withoutTime) ? withoutTime : dense;
+function fits(text: string): boolean {
+  return text.trimEnd().split('\n').length <= VALID_LINES;
 }
 
 /** Whether every failure has its line in the comparison with a base. */
@@ -151,8 +150,10 @@ function violatedLine({ summary, headline }: RunReport): string {
   return name && `${violatedOrNot(summary.verdict)}: ${name}.`;
 }
 
-/** A failure is shrunk next, unless it is known, and a valid run needs nothing.
- * The report lists the other commands. */
+/**
+ * A failure is shrunk next, unless it is known, and a valid run needs nothing. The report lists the
+ * other commands.
+ */
 function nextCommand(report: RunReport): readonly NextCommand[] {
   if (isKnownIssue(report)) {
     const { withFixed: purpose, comparison: command } = KNOWN_ISSUE;

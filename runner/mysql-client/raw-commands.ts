@@ -7,7 +7,11 @@ import { crc32 } from 'node:zlib';
 import type { Connection } from 'mysql2';
 import { ResultDigest } from '../../cases/shared/pressure/result-digest.ts';
 import type { Protocol } from '../../checker/contract/scenario.ts';
-import { preparedForm, type StatementParameter } from '../../checker/contract/scenario-sql.ts';
+import {
+  preparedForm,
+  type StatementParameter,
+  usesCursor,
+} from '../../checker/contract/scenario-sql.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 
 const COM = {
@@ -54,27 +58,28 @@ export class RawCommands {
       digest.add(crc32(payload));
       return false;
     };
-    const readResult = resultReader(digest, addRow);
     if (protocol === 'text') {
-      await this.exchange(COM.QUERY, Buffer.from(sql), readResult);
+      await this.exchange(COM.QUERY, Buffer.from(sql), resultReader(digest, addRow));
       return digest;
     }
     const { text, parameters } = preparedForm(sql);
     const id = await this.prepare(text);
-    const flags = Buffer.from([Number(protocol === 'cursor')]);
-    let last = await this.exchange(
-      COM.STMT_EXECUTE,
-      Buffer.concat([id, flags, uint32(1), ...bound(parameters)]),
-      readResult,
-      longData(id, parameters),
-    );
-    while (hasOpenCursor(last)) {
-      last = await this.exchange(
-        COM.STMT_FETCH,
-        Buffer.concat([id, uint32(ROWS_PER_FETCH)]),
-        addRow,
+    const flags = Buffer.from([Number(usesCursor(protocol))]);
+    const execute = (isLast: (payload: Buffer) => boolean): Promise<Buffer> =>
+      this.exchange(
+        COM.STMT_EXECUTE,
+        Buffer.concat([id, flags, uint32(1), ...bound(parameters)]),
+        isLast,
+        longData(id, parameters),
       );
+    const fetchRows = (rows: number, isLast: (payload: Buffer) => boolean): Promise<Buffer> =>
+      this.exchange(COM.STMT_FETCH, Buffer.concat([id, uint32(rows)]), isLast);
+    if (protocol === 'reopened cursor') {
+      const abandoned = await execute(resultReader(new ResultDigest(), isEof));
+      if (hasOpenCursor(abandoned)) await fetchRows(1, isEof);
     }
+    let last = await execute(resultReader(digest, addRow));
+    while (hasOpenCursor(last)) last = await fetchRows(ROWS_PER_FETCH, addRow);
     return digest;
   }
 

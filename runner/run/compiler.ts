@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
+import { SECOND_US } from '../../base/time-units.ts';
 
 /** An older V8 prints a warning on standard error for each unknown flag. */
 const KNOWS_ALL_FLAGS = Number.parseInt(process.versions.v8, 10) >= 13;
@@ -30,9 +31,12 @@ export function tuneCompiler(): void {
   setFlagsFromString('--external-memory-accounted-in-global-limit');
 }
 
+/** Late optimization saves a twentieth of a run of this length, and costs as much in an hour. */
+export const SHORT_RUN_US: number = 15 * 60 * SECOND_US;
+
 /**
- * For a worker that runs many short seeds. They spread over so much code that most functions would
- * take longer to optimize than they ever run.
+ * For a short run, and for a worker that runs many. They spread over so much code that most
+ * functions would take longer to optimize than they ever run.
  */
 export function optimiseLate(): void {
   if (IS_NODE_20) setFlagsFromString('--interrupt-budget=500000');

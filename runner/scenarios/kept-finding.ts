@@ -7,7 +7,12 @@
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
-import { QUOTA_OUTCOMES, type Scenario, SECOND_EVENTS } from '../../checker/contract/scenario.ts';
+import {
+  PROTOCOLS,
+  QUOTA_OUTCOMES,
+  type Scenario,
+  SECOND_EVENTS,
+} from '../../checker/contract/scenario.ts';
 import { FINDING_KINDS } from '../../rules/identity.ts';
 import { readCheckedYaml } from '../settings/checked-yaml.ts';
 import { FINDING_SUFFIX } from '../settings/read-scripts.ts';
@@ -57,7 +62,7 @@ const STEPS: Record<Exclude<keyof Scenario, 'lacksRows' | 'savedRows'>, z.ZodTyp
   referenceSql: z.string().optional(),
   isOrdered: z.boolean().optional(),
   contents: z.string().optional(),
-  protocol: z.enum(['text', 'prepared', 'cursor']).optional(),
+  protocol: z.enum(PROTOCOLS).optional(),
   quotaBytes: NUMBER,
   quotaSource: z.enum(['global variable', 'MEMORY_QUOTA', 'SET_VAR', 'binding']).optional(),
   executions: NUMBER.optional(),
@@ -65,6 +70,7 @@ const STEPS: Record<Exclude<keyof Scenario, 'lacksRows' | 'savedRows'>, z.ZodTyp
   eventAt: NUMBER.optional(),
   onBase: ON_BASE.optional(),
   mustSpill: z.string().optional(),
+  mustCancel: MARK,
 };
 
 const KEPT_FINDING = z.strictObject({

@@ -9,12 +9,10 @@ import {
   closesOperator,
   stuckFrames,
   unclosedOwners,
-  waitsForReader,
 } from '../../checker/contract/blocked-goroutines.ts';
-import type { ExecutionRecord } from '../../checker/contract/execution.ts';
+import { type ExecutionRecord, suspectsOf } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { topFrame } from '../../checker/contract/go-stack.ts';
-import { suspectsAmong } from '../../checker/contract/operators.ts';
 import { UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
 import {
   DIFFERENT_ROWS,
@@ -49,10 +47,6 @@ export function formerNames(
   return (NAMERS[kind]?.(violation, record) ?? []).map((name) => ({ kind, ...name }));
 }
 
-function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[] {
-  return suspectsAmong(operators, spilledBy);
-}
-
 /** A wrong result was named after its whole plan, without experiments that find its operator. */
 function ofWrongResult(violation: ContractViolation, record: ExecutionRecord): Name[] {
   const { rows = 0, referenceRows = 0 } = record;
@@ -79,10 +73,8 @@ function ofPanic({ symptom, stack = '' }: ContractViolation): Name[] {
 function ofHang({ stack }: ContractViolation, record: ExecutionRecord): Name[] {
   const { ending, blocked = [], spinning = '' } = record;
   const suspects = suspectsOf(record);
-  if (ending !== 'hung') {
-    const isAtReader = stack !== undefined && blocked.some(waitsForReader);
-    return isAtReader ? [{ symptom: 'no progress until KILL', suspects }] : [];
-  }
+  if (ending !== 'hung')
+    return stack === undefined ? [] : [{ symptom: 'no progress until KILL', suspects }];
   if (topFrame(spinning) !== undefined) return [{ symptom: 'KILL has no effect', suspects }];
   return [blocked[0], blocked.find(closesOperator)]
     .flatMap((one) => topFrame(one ?? '') ?? [])

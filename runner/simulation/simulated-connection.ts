@@ -12,7 +12,7 @@ import {
 } from '../../cases/shared/statements/recorded-session.ts';
 import type { Excuse } from '../../checker/causes/fault-periods.ts';
 import { type ExecutionRecord, enforcementOf } from '../../checker/contract/execution.ts';
-import { MAX_IDLE_SECONDS } from '../../checker/contract/judge.ts';
+import { MAX_IDLE_SECONDS } from '../../checker/contract/hangs.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
 import type { Symptom } from '../../checker/errors/symptoms.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';

@@ -7,8 +7,11 @@
  * pressure than without. For the triggers, the statement is repeated without each function and
  * event.
  */
-import type { Attribution, ExecutionRecord } from '../../../checker/contract/execution.ts';
-import { suspectsAmong } from '../../../checker/contract/operators.ts';
+import {
+  type Attribution,
+  type ExecutionRecord,
+  suspectsOf,
+} from '../../../checker/contract/execution.ts';
 import {
   evaluatesFunctions,
   FUNCTION_TRIGGERS,
@@ -47,7 +50,7 @@ export class Attributor {
     let attribution = this.known.get(failed.reference) ?? {};
     if (attribution.operators === undefined)
       attribution = { ...attribution, ...(await this.locate(failed, record).catch(ignoreFailure)) };
-    const spilled = suspectsAmong(record.operators, record.spilledBy);
+    const spilled = suspectsOf(record);
     if (record.spilledBy?.length) attribution = narrowed(attribution, spilled);
     const suspects = attribution.operators ?? spilled;
     const ruledOut = [...(attribution.ruledOut ?? [])];

@@ -13,7 +13,7 @@ import {
 } from '../../../checker/contract/execution.ts';
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
-import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
+import { appliedQuotaBytes, usesCursor } from '../../../checker/contract/scenario-sql.ts';
 import { symptomsOfError } from '../../../checker/errors/symptoms.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../shared/case.ts';
@@ -92,7 +92,7 @@ export class ScenarioRunner {
       if (writes.length > 0) await session.execute('ROLLBACK');
       return text;
     });
-    const operators = [...operatorsIn(plan), ...(scenario.protocol === 'cursor' ? [CURSOR] : [])];
+    const operators = [...operatorsIn(plan), ...(usesCursor(scenario.protocol) ? [CURSOR] : [])];
     return { scenario, plan, operators };
   }
 
@@ -114,7 +114,7 @@ export class ScenarioRunner {
     measuresHeap = false,
   ): Promise<ExecutedScenario> {
     const { observed: right, needBytes, scenario } = reference;
-    const limitUs = limitUnderPressureUs(right.tookUs);
+    const limitUs = this.limitFor(right);
     const { record, observed } = await this.trial(reference, pressure, {
       limitUs,
       measuresHeap,
@@ -152,7 +152,7 @@ export class ScenarioRunner {
     const { record } = await this.trial(
       { ...reference, scenario: { ...scenario, sql, protocol: 'text' } },
       pressure ?? { quotaBytes: AMPLE_QUOTA_BYTES },
-      { limitUs: limitUnderPressureUs(observed.tookUs), measuresHeap: false, needBytes, onRows },
+      { limitUs: this.limitFor(observed), measuresHeap: false, needBytes, onRows },
     );
     const audited = withPlanAudit(record, plan);
     return { record: pressure ? audited : { ...audited, result: 'reference' }, plan };
@@ -226,6 +226,11 @@ export class ScenarioRunner {
       .map((symptom) => this.around.excuseFor?.(symptom, fromUs))
       .find(Boolean);
     return { sql: '', quotaBytes: 0, ending: 'interrupted', error, ...(excuse && { excuse }) };
+  }
+
+  /** The measured time already has the slowdown by which `trial` extends a limit. */
+  private limitFor({ tookUs }: Observed): number {
+    return limitUnderPressureUs(tookUs / (this.around.server.slowdown ?? 1));
   }
 
   private async trial(

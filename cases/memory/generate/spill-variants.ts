@@ -58,7 +58,8 @@ export const AGGREGATIONS_AND_SORTS: readonly OperatorVariant[] = [
   sort,
   (generator) => sort({ ...generator, table: generator.tables.large }),
   topN(0, 2000),
-  topN(900, 300),
+  // The workers get only the rows that follow the first spill, so this input is much longer.
+  (generator) => topN(900, 30)({ ...generator, table: generator.tables.large }),
   topN(2900, 500),
   // Every row replaces one in the heap, which grows until it is compacted or spilled.
   topN(50, 400, 'ORDER BY t.id DIV 9 DESC, t.note, t.id'),

@@ -120,6 +120,12 @@ select 3;`;
     ]);
   });
 
+  test('ends a statement at a semicolon in a comment after SQL, but not in a line of its own', () => {
+    const text = 'select 1 -- first;\nselect 2 # second;\nselect\n# not the end;\n3;';
+    const statements = read('a.test', text).map((sql) => sql.replaceAll(/\s+/g, ' '));
+    expect(statements).toEqual(['select 1', 'select 2', 'select 3']);
+  });
+
   test('loses only one statement to an unbalanced quote', () => {
     const text = "select 'a;\nselect 1;\nselect 'b';";
     expect(read('a.test', text)).toEqual([REASONS.unclosed, 'select 1', "select 'b'"]);

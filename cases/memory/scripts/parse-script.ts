@@ -16,7 +16,7 @@ export interface SqlScript {
   /** The database in which it begins. TiDB's scripts refer to theirs by its name. */
   readonly database: string;
   readonly files: readonly ScriptFile[];
-  /** Scripts with a lower rank run first. */
+  /** Scripts of rank 0 run first, and a higher rank makes a later turn more likely. */
   readonly rank: number;
 }
 

@@ -7,6 +7,7 @@
  */
 
 import { beginsWith } from '../../../base/sql-text/kind.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { Aftermath, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { endingByUsage, UNATTRIBUTED } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
@@ -34,7 +35,11 @@ const GROWTH = {
     [25, 55],
     [8, 22],
   ],
+  whenSlow: [700, 1500],
 } as const;
+
+/** A statement of the checkout's scripts gets large steps once its climb has taken this long. */
+const SLOW_CLIMB_US = 2 * SECOND_US;
 
 /** So many statements of each changed line, or of a script that was changed, run on a base too. */
 const SAMPLED_STATEMENTS = 12;
@@ -155,7 +160,10 @@ export class ScriptPressure {
         ? withAftermath(record, await server.aftermath(connection, record))
         : record,
     );
+    const slowFromUs = session.observed.nowUs() + SLOW_CLIMB_US;
     const growthOf = (): readonly [number, number] => {
+      if (this.known.defects.maySpare && session.observed.nowUs() > slowFromUs)
+        return GROWTH.whenSlow;
       const lines = linesOfAny(climb.steps);
       return lines ? GROWTH.byRarity[this.known.lineCounts.rarityOf(lines)] : GROWTH.usual;
     };

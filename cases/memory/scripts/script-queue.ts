@@ -77,13 +77,20 @@ function isBetter(pass: ScriptProgress, other: ScriptProgress): boolean {
 const SPREAD = 4;
 
 /**
- * Within a rank, short scripts tend to come first, because they reach more features in a short run.
- * The seed varies that order.
+ * What the length of a script counts for, by its rank. If the ranks followed each other, the long
+ * scripts of one rank would take all the time.
  */
-function inRunningOrder(scripts: readonly SqlScript[], choices: Choices): SqlScript[] {
+const WEIGHT_OF_RANK = [0, 1 / 16, 1 / 3, 1];
+
+/**
+ * Short scripts tend to come first, because they reach more features in a short run. The seed
+ * varies that order.
+ */
+export function inRunningOrder(scripts: readonly SqlScript[], choices: Choices): SqlScript[] {
   return scripts
     .map((script) => ({ script, cost: lengthOf(script) * choices.between(100, 100 * SPREAD) }))
-    .sort((a, b) => a.script.rank - b.script.rank || a.cost - b.cost)
+    .map((one) => ({ ...one, weighted: one.cost * (WEIGHT_OF_RANK[one.script.rank] ?? 1) }))
+    .sort((a, b) => a.weighted - b.weighted || a.cost - b.cost)
     .map(({ script }) => script);
 }
 

@@ -20,9 +20,15 @@ import {
   hasKillError,
   symptomsOf,
 } from '../../../checker/contract/execution.ts';
-import { MAX_IDLE_SECONDS } from '../../../checker/contract/judge.ts';
+import { MAX_IDLE_SECONDS } from '../../../checker/contract/hangs.ts';
 import type { SecondEvent } from '../../../checker/contract/scenario.ts';
-import { codeOf, isOutOfSpace, isUntyped, quotaEnding } from '../../../checker/errors/errors.ts';
+import {
+  codeOf,
+  isOutOfSpace,
+  isServerLimit,
+  isUntyped,
+  quotaEnding,
+} from '../../../checker/errors/errors.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { failureText, ignoreFailure } from '../responses.ts';
@@ -253,7 +259,7 @@ function eventOf(
   wasForced = false,
 ): SecondEvent | undefined {
   if (isOutOfSpace(error)) return 'full storage';
-  if (/tidb-server instance|memory arbitrator/.test(error)) return 'server limit';
+  if (isServerLimit(error)) return 'server limit';
   const isTimed = event === 'time limit' || event === 'slow reader';
   return wasForced || (isTimed && tookUs >= eventAt * 1000) ? event : undefined;
 }

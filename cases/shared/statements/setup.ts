@@ -1,5 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
-import { QUOTA_TOO_SMALL } from '../../../checker/progress.ts';
+import { describeSmallLimit } from '../../../checker/progress.ts';
 import { errorKindOf, OF_STATEMENT, REJECTIONS } from '../../../checker/statements/error-kinds.ts';
 import type { PossibleResponses } from '../../../checker/statements/record.ts';
 import { excerptOf } from '../../../checker/statements/violation.ts';
@@ -50,6 +50,6 @@ export async function executeWithRetry(client: Client, statement: SetupStatement
         possible = { ...possible, errors: ALREADY_EXISTS };
     }
   }
-  const reason = errorKindOf(failure) === 'memory limit' ? `${QUOTA_TOO_SMALL}; ` : '';
+  const reason = errorKindOf(failure) === 'memory limit' ? `${describeSmallLimit(failure)}; ` : '';
   throw new Error(`${reason}gave up after ${tries} attempts: ${failure}, in: ${excerptOf(sql)}`);
 }

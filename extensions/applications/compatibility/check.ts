@@ -22,7 +22,21 @@ import { APPS, programs, supportedLibraries } from './supported.ts';
 /** Inside the package, where `wavetank` resolves to the build. */
 const PROGRAM = join(packageRoot(), 'dist', 'libraries', 'run-seeds.js');
 const LIMITER = 'rate-limiter-flexible';
-/** The check that a real bug of a program violates. The seeds must find it. */
+/**
+ * The check that a real bug of a program violates. The seeds must find it.
+ *
+ * - Better Auth leaves an organization without a member.
+ * - With express-session, a request succeeds although its session was not saved.
+ * - An instance of Keyv that starts without a database never recovers.
+ *
+ * Wavetank has also found these bugs, which the seeds need not show:
+ *
+ * - An instance of Verrou that starts without a database dies of an unhandled rejection.
+ * - On TiDB the job queue runs a job twice, because `SKIP LOCKED` locks nothing. It passes with
+ *   `database: 'mysql'`.
+ * - On a single connection, concurrent requests to the rate limiter share a transaction, and two
+ *   get the same count. It passes with a pool.
+ */
 const KNOWN_BUGS = new Map([
   ['better-auth', 'app.check'],
   ['express-session', 'app.check'],

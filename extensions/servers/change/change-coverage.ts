@@ -32,14 +32,16 @@ export async function coverageOfChange(
   const profile = diff.length === 0 ? new Map() : await profileOf(folder, packages, limitMs);
   if (typeof profile === 'string') return { whyNoCoverage: profile };
   const blocksOf = ({ path }: MarkedDiff) => profile.get(`${module}/${path}`);
-  const marked = diff.map((file) => withMarks(file, blocksOf(file) ?? []));
+  const seen = [...(folder.live?.ran ?? [])].map((block) => ({ ...block, hasRun: true }));
+  const marked = diff.map((file) =>
+    withMarks(file, [...(blocksOf(file) ?? []), ...seen.filter(({ path }) => path === file.path)]),
+  );
   const files = marked.map((file) => summaryOf(file, blocksOf(file) !== undefined));
   const total = (mark: 'ran' | 'missed'): number =>
     files.reduce((sum, file) => sum + file[mark].length, 0);
-  const lostProcesses = Math.max(0, folder.launches - folder.saved);
   let shown = 0;
   return {
-    coverage: { ran: total('ran'), missed: total('missed'), files, lostProcesses },
+    coverage: { ran: total('ran'), missed: total('missed'), files, lostProcesses: folder.lost },
     diff: marked.filter(({ lines }) => {
       const fits = shown + lines.length <= LINES_SHOWN;
       if (fits) shown += lines.length;

@@ -71,6 +71,7 @@ test('each request shows the changed lines that it has run, and they stay covere
   expect(take()).toEqual(['a.go:18']);
   await request('large');
   expect(take()).toEqual(['a.go:18']);
+  expect([...counters.ran].map(({ line }) => line)).toEqual(['a.go:20', 'a.go:18']);
   const otherProgram = execa('sleep', ['60'], { reject: false });
   expect([otherProgram.pid as number, process.pid].map((pid) => counters.take(pid))).toEqual([
     undefined,

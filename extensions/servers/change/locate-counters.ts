@@ -6,6 +6,7 @@ import {
   HEADER_WORDS,
   type Landmark,
   LiveCounters,
+  type WatchedBlock,
   type WatchedFunction,
   WORD_BYTES,
 } from '../process/live-counters.ts';
@@ -64,7 +65,7 @@ export async function locateCounters(
   // The linker removes a function that nothing calls. It names counters only with cgo, as in TiDB.
   const functions = changed.flatMap(({ prefix, ...rest }) => {
     const { address = 0, bytes } = symbols.get(`${prefix} _${rest.index}`) ?? {};
-    return bytes === (HEADER_WORDS + rest.lines.length) * WORD_BYTES ? { ...rest, address } : [];
+    return bytes === (HEADER_WORDS + rest.blocks.length) * WORD_BYTES ? { ...rest, address } : [];
   });
   const [landmark] = changed.flatMap(({ prefix }) => symbols.get(`${prefix} M`) ?? []);
   if (functions.length === 0 || !landmark) return 'the binary has no symbols for their counters';
@@ -92,20 +93,19 @@ function changedFunctions(dump: string, { module, diff }: Change): CoveredFuncti
     const [, ...functions] = text.split(/^Func: /m);
     return functions.flatMap((own, index) => {
       const file = files.get(/^Srcfile: (.+)$/m.exec(own)?.[1] ?? '');
-      const lines = file ? changedLinesIn(own, file) : [];
-      return lines.some(Boolean) ? { prefix, index, lines } : [];
+      const blocks = file ? changedBlocksIn(own, file) : [];
+      return blocks.some(Boolean) ? { prefix, index, blocks } : [];
     });
   });
 }
 
-/** The first changed line of each block of a function. */
-function changedLinesIn(text: string, file: MarkedDiff): (string | undefined)[] {
+function changedBlocksIn(text: string, file: MarkedDiff): (WatchedBlock | undefined)[] {
   const blocks = [...text.matchAll(BLOCK)].map(
     ([, from, to]): Block => ({ from: Number(from), to: Number(to) }),
   );
   const ofLines = blocksOfLines(file, blocks);
   return blocks.map((block) => {
     const line = file.lines.find((_, at) => ofLines[at]?.includes(block));
-    return line && `${file.path}:${line.number}`;
+    return line && { ...block, path: file.path, line: `${file.path}:${line.number}` };
   });
 }

@@ -6,7 +6,7 @@ import { readScripts } from '../../../runner/settings/read-scripts.ts';
 import { changedFiles, INTEGRATION_TESTS, isTidbCheckout } from './checkout.ts';
 
 /** The share of a run that the checkout's scripts get, if the user has named none. */
-const DEFAULT_SHARE = 0.5;
+const DEFAULT_SHARE = 0.4;
 
 /**
  * Throws a `UsageError` for scripts that cannot be read, or must not run on these servers.
@@ -39,7 +39,7 @@ export function scriptsOfRun(
 }
 
 /**
- * First come the scripts that the change touches, then those that are named after a changed file
+ * The scripts that the change touches matter most, then those that are named after a changed file
  * or its folder, and then those of the executor, where memory is tracked.
  */
 export function rankOf(script: string, changed: readonly string[]): number {

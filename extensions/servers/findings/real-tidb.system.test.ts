@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import { Choices } from '../../../cases/shared/choices.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { PROTOCOLS, type Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import { countersOf } from '../../../reports/model/result-counters.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
@@ -39,7 +39,7 @@ async function baselineOf(repeater: FindingRepeater, steps: Partial<Scenario>): 
 
 test('text, a prepared statement and a cursor deliver all rows', () =>
   withServer(async (repeater) => {
-    for (const protocol of ['text', 'prepared', 'cursor'] as const) {
+    for (const protocol of PROTOCOLS) {
       expect((await baselineOf(repeater, { protocol })).output?.rows).toBe(12_000);
     }
   }));

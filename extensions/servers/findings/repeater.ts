@@ -256,6 +256,11 @@ export class FindingRepeater {
     return typeof record === 'string' ? undefined : record;
   }
 
+  /** Undefined if the server limit cancelled none of the probe's statements. */
+  probeVictim(): Promise<ExecutionRecord | undefined> {
+    return this.runner.probeVictim().catch(ignoreFailure);
+  }
+
   /** The record of one execution, or why there is none. */
   private async tryOnce(baseline: Baseline, isWhole: boolean): Promise<ExecutionRecord | string> {
     const record = await this.runner

@@ -19,6 +19,7 @@ import {
   mayFailWith,
   untilFlawed,
 } from '../../../cases/memory/execute/trial.ts';
+import { probeVictim } from '../../../cases/memory/probes/server-limit.ts';
 import type { PressureSession, ServerAccess } from '../../../cases/memory/server-access.ts';
 import {
   executeUnderPressure,
@@ -124,6 +125,10 @@ export class ScriptRunner {
     const sql = tables.named(`SELECT * FROM (${scenario.sql}\n) q LIMIT 0`);
     const { columns } = await tables.withSession((session) => session.execute(sql));
     return columns.map((name) => tables.unnamed(name));
+  }
+
+  probeVictim(): Promise<ExecutionRecord | undefined> {
+    return probeVictim(this.scenarios, this.server);
   }
 
   /** @param isWhole whether the session also creates the tables, as that of a reader does */

@@ -9,10 +9,11 @@
  * candidate must fail three times, at nearly the rate of the first.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
+import { isMarginalExcess } from '../../../checker/contract/excess-memory.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
-import { isMarginalExcess } from '../../../checker/contract/judge.ts';
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
-import { isPlainSql, type Scenario } from '../../../checker/contract/scenario.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { isPlainSql } from '../../../checker/contract/scenario-sql.ts';
 import { FUNCTION_TRIGGERS } from '../../../checker/contract/triggers.ts';
 import { printsManyRows, type Repro } from '../../../reports/bug-report/repro-steps.ts';
 import { mostReliable, scaledVariants, shareOf, type TriedScript } from './reliable-pressure.ts';
@@ -59,7 +60,7 @@ export interface ShrinkLimits {
 }
 
 export function isIrreducible({ scenario }: ContractFinding): boolean {
-  return (scenario?.onBase ?? scenario?.mustSpill) !== undefined;
+  return (scenario?.onBase ?? scenario?.mustSpill ?? scenario?.mustCancel) !== undefined;
 }
 
 /** Reduces a finding, and measures the rate of its script. */

@@ -2,7 +2,7 @@ import { assignmentsIn } from '../../../base/sql-text/assignments.ts';
 import { beginsWith, kindOf } from '../../../base/sql-text/kind.ts';
 import { WHOLE_LISTS } from '../../../cases/memory/generate/scenarios.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
-import { withoutParameters } from '../../../checker/contract/scenario-sql.ts';
+import { usesCursor, withoutParameters } from '../../../checker/contract/scenario-sql.ts';
 import { smallerStatements } from './smaller-statements.ts';
 import {
   plainerTables,
@@ -98,7 +98,8 @@ function plainerProtocol({ protocol, ...rest }: Scenario): Scenario[] {
   const sql = withoutParameters(rest.sql);
   return [
     { ...rest, sql },
-    ...(protocol === 'cursor' ? [{ ...rest, protocol: 'prepared' } as const] : []),
+    ...(usesCursor(protocol) ? [{ ...rest, protocol: 'prepared' } as const] : []),
+    ...(protocol === 'reopened cursor' ? [{ ...rest, protocol: 'cursor' } as const] : []),
     ...(sql === rest.sql ? [] : [{ ...rest, protocol, sql }]),
   ];
 }
@@ -181,7 +182,7 @@ function fewerRows(scenario: Scenario): Scenario[] {
 function withoutUnusedSettings(scenario: Scenario, plan: string): Scenario {
   const isUsed = (setting: string): boolean => {
     const name = assignmentsIn(setting)[0]?.name ?? '';
-    if (name === 'tidb_enable_lazy_cursor_fetch') return scenario.protocol === 'cursor';
+    if (name === 'tidb_enable_lazy_cursor_fetch') return usesCursor(scenario.protocol);
     if (name === 'tidb_partition_prune_mode') return /\bPARTITION\b/i.test(scenario.setup.join());
     return plan === '' || (READERS[name]?.test(plan) ?? true);
   };

@@ -1,7 +1,7 @@
 /** Smaller variants of a scenario's setup. They are cut from its text, so some are invalid. */
 
 import { beginsWith, headOf, kindOf } from '../../../base/sql-text/kind.ts';
-import { lexemesOf } from '../../../base/sql-text/lexer.ts';
+import { lexemesOf, replaceLexemes } from '../../../base/sql-text/lexer.ts';
 import { createdTable, tablesOf } from '../../../base/sql-text/tables.ts';
 import { codeTokensOf, keywordAt } from '../../../base/sql-text/tokens.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
@@ -41,8 +41,10 @@ export function withoutUnusedTables(scenario: Scenario): Scenario {
 }
 
 /** With their hints as plain words, because those name indexes and tables. */
-function statementsOf({ past, sql, contents = '' }: Scenario): string[] {
-  return [...past, sql.replaceAll(/\/\*\+|\*\//g, ' '), contents];
+function statementsOf({ past, sql, referenceSql = '', contents = '' }: Scenario): string[] {
+  return [...past, sql, referenceSql, contents].map((text) =>
+    replaceLexemes(text, (lexeme, kind) => (kind === 'hint' ? ` ${lexeme.slice(3, -2)} ` : lexeme)),
+  );
 }
 
 /** Each without one index, its partitions, or the kind of its primary key. */

@@ -17,9 +17,12 @@ export interface UnplannedExit extends Crash {
   readonly atUs: number;
 }
 
+/** A fault, and the servers into which it was injected. */
+export type FaultHit = Pick<FaultRecord, 'fault' | 'hit' | 'crowdedOut'>;
+
 /** What a run has seen of its servers from outside. */
 export interface ServerHistory {
-  readonly faults: readonly FaultRecord[];
+  readonly faults: readonly FaultHit[];
   /** The earliest first. */
   readonly exits: readonly UnplannedExit[];
 }
@@ -31,7 +34,7 @@ const SLACK_US = 5 * SECOND_US;
 const DEAD_US = 10 * SECOND_US;
 
 /** Whether a fault may have stopped a server. A machine that loses power may have several. */
-export function mayStop({ fault, hit, crowdedOut }: FaultRecord, node: string): boolean {
+export function mayStop({ fault, hit, crowdedOut }: FaultHit, node: string): boolean {
   const isHit = hit.split(',').includes(node) || fault === 'power_cut';
   return isHit && !crowdedOut && stopsServer(fault);
 }

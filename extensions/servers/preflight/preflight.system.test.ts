@@ -76,6 +76,23 @@ describe('on MariaDB', () => {
     expect(await contents()).toBe(before);
   });
 
+  test('a restart is a crash only if no fault of the trial has stopped the server', async () => {
+    const [script = ''] = server.command('kill');
+    // The uptime shows only a restart that comes some seconds after the first look.
+    const late = (commands: string) => ['sh', '-c', `sleep 3; ${commands}`, script, '{name}'];
+    const crashesOf = async (kill: object) =>
+      (await preflight('--target', server.target({ faults: { kill } }))).rows.crashes;
+    const kill = { do: late('"$0" kill "$1"'), undo: server.command('start') };
+    expect(await crashesOf(kill)).toBeUndefined();
+
+    // The rehearsal of this undo restarts the server and then fails, so no fault is injected.
+    const ping = `until mariadb -h127.0.0.1 -P${server.port} -uroot -e 'DO 1'; do sleep 0.1; done`;
+    const undo = late(`"$0" kill "$1"; "$0" start "$1"; ${ping}; false`);
+    expect(await crashesOf({ ...kill, undo })).toBe(
+      `failed: ${NAME} restarted without a fault on it`,
+    );
+  });
+
   test('no fault is injected while another run uses the database', async () => {
     await server.sql(
       `CREATE DATABASE busy; USE busy;

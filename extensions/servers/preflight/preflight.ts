@@ -12,6 +12,7 @@ import { assertAdminCheck, PRIVILEGES, PrivilegeError } from '../connect/privile
 import { freeConnections, readServerVersion, type ServerVersion } from '../connect/server-info.ts';
 import type { TestDatabase } from '../connect/test-database.ts';
 import { type Diagnosis, failed, ok, skipped, subjectOf, warning } from '../fault/diagnosis.ts';
+import type { FaultHit } from '../logs/unplanned-exits.ts';
 import { acquireDatabase } from '../open-world.ts';
 import type { RealTarget } from '../real-target.ts';
 import { caseOnServer } from '../run/assemble-target.ts';
@@ -58,6 +59,8 @@ export async function preflight(request: PreflightRequest): Promise<readonly Dia
 
 class Preflight {
   private readonly rows: Diagnosis[] = [];
+  /** They explain the restarts of their servers. */
+  private readonly injected: FaultHit[] = [];
   private database: TestDatabase | undefined = undefined;
   private probes: readonly HealthProbe[] = [];
   /** Why it is not safe to inject (more) faults. */
@@ -89,7 +92,8 @@ class Preflight {
     } finally {
       await this.cleanUp();
     }
-    const { crashes = [], blindSpot } = servers.uptime?.() ?? {};
+    const { crashes = [], blindSpot } =
+      servers.uptime?.({ faults: this.injected, exits: [] }) ?? {};
     rows.push(...crashes.map(({ description }) => failed('crashes', description)));
     if (blindSpot !== undefined) rows.push(failed('crashes', blindSpot));
     return rows;
@@ -190,7 +194,7 @@ class Preflight {
       this.obstacle = 'not every server has recovered';
       return failed(subject, this.obstacle);
     }
-    const { diagnosis, isRestored } = await tryFault(this.servers, fault, stopping);
+    const { diagnosis, isRestored } = await tryFault(this.servers, fault, stopping, this.injected);
     if (!isRestored) this.obstacle = `${subject} has not been healed`;
     return diagnosis;
   }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlannedFault } from '../../../nemesis/faults/fault.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { type Diagnosis, failed, ok, skipped, subjectOf } from '../fault/diagnosis.ts';
+import type { FaultHit } from '../logs/unplanned-exits.ts';
 import type { Servers } from '../start/servers.ts';
 
 const POLL_MS = 50;
@@ -18,15 +19,20 @@ export interface FaultTrial {
   readonly isRestored: boolean;
 }
 
-/** Injects one fault, waits until its effect is observed, and heals it. */
+/**
+ * Injects one fault, waits until its effect is observed, and heals it.
+ * @param injected gets the fault, unless it is refused
+ */
 export async function tryFault(
   servers: Servers,
   planned: PlannedFault,
   stopping: () => boolean,
+  injected: FaultHit[],
 ): Promise<FaultTrial> {
   const subject = subjectOf(planned);
   const armed = await inject(servers, planned);
   if (typeof armed === 'string') return { diagnosis: failed(subject, armed), isRestored: true };
+  injected.push({ fault: planned.fault, hit: armed.hit, crowdedOut: false });
   const isAbandoned = (): boolean => stopping() || servers.lostControl?.() !== undefined;
   const reason = (): string => {
     const text = servers.lostControl?.() ?? armed.trouble?.() ?? '';

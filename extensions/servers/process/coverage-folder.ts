@@ -13,6 +13,8 @@ export class CoverageFolder {
   launches = 0;
   /** Reads the counters of the changed lines while those processes run. */
   live: LiveCounters | undefined = undefined;
+  /** The processes whose counters were read just before they were killed. */
+  private readProcesses = 0;
   readonly path = createWorkFolder();
   private readonly guard = new Guard(this.path).unref();
 
@@ -23,6 +25,21 @@ export class CoverageFolder {
   /** The processes that have saved their counters. */
   get saved(): number {
     return this.filesNamed('covcounters.');
+  }
+
+  /** The processes that may have run changed lines of which nothing is known. */
+  get lost(): number {
+    return Math.max(0, this.launches - this.saved - this.readProcesses);
+  }
+
+  /**
+   * Reads the changed lines of a process for the last time. Returns whether the process may now be
+   * killed. Only saved counters list the blocks that have not run, so one process must exit first.
+   */
+  readBeforeKill(pid: number): boolean {
+    if (this.saved === 0 || this.live?.take(pid) === undefined) return false;
+    this.readProcesses++;
+    return true;
   }
 
   remove(): Promise<void> {

@@ -18,12 +18,21 @@ export const HEADER_WORDS = 3;
  */
 const SEEN = 2 ** 30;
 
+/** A block of statements, with its first and last line. */
+export interface WatchedBlock {
+  readonly path: string;
+  readonly from: number;
+  readonly to: number;
+  /** Its first changed line, as `file:line`. */
+  readonly line: string;
+}
+
 export interface WatchedFunction {
   readonly address: number;
   /** Within its package. */
   readonly index: number;
-  /** For each of its blocks, the changed line that it has, as `file:line`. */
-  readonly lines: readonly (string | undefined)[];
+  /** In the order of its counters. A block without a changed line is undefined. */
+  readonly blocks: readonly (WatchedBlock | undefined)[];
 }
 
 /** A constant of the binary that begins with its own size, which shows that addresses are right. */
@@ -33,6 +42,9 @@ export interface Landmark {
 }
 
 export class LiveCounters {
+  /** The blocks that have run in any process, up to the last look at that process. */
+  readonly ran = new Set<WatchedBlock>();
+
   constructor(
     private readonly functions: readonly WatchedFunction[],
     private readonly landmark: Landmark,
@@ -45,7 +57,9 @@ export class LiveCounters {
       try {
         const [bytes] = wordsAt(memory, this.landmark.address, 1);
         if (bytes !== this.landmark.bytes) return undefined;
-        return [...new Set(this.functions.flatMap((one) => takeLines(memory, one)))];
+        const blocks = this.functions.flatMap((one) => takeBlocks(memory, one));
+        for (const block of blocks) this.ran.add(block);
+        return [...new Set(blocks.map(({ line }) => line))];
       } finally {
         closeSync(memory);
       }
@@ -53,15 +67,15 @@ export class LiveCounters {
   }
 }
 
-function takeLines(memory: number, { address, index, lines }: WatchedFunction): string[] {
-  const words = wordsAt(memory, address, HEADER_WORDS + lines.length);
+function takeBlocks(memory: number, { address, index, blocks }: WatchedFunction): WatchedBlock[] {
+  const words = wordsAt(memory, address, HEADER_WORDS + blocks.length);
   // The first call of a function writes its header, and nothing but its counters may be replaced.
-  if (words[0] !== lines.length || words[2] !== index) return [];
-  return lines.flatMap((line, block) => {
-    const at = HEADER_WORDS + block;
-    if (line === undefined || words[at] === 0 || words[at] === SEEN) return [];
+  if (words[0] !== blocks.length || words[2] !== index) return [];
+  return blocks.flatMap((block, number) => {
+    const at = HEADER_WORDS + number;
+    if (block === undefined || words[at] === 0 || words[at] === SEEN) return [];
     writeSync(memory, Uint32Array.of(SEEN), 0, WORD_BYTES, address + at * WORD_BYTES);
-    return line;
+    return block;
   });
 }
 

@@ -152,7 +152,9 @@ export class ServerProcess {
   /** Starts a TiDB again in an empty folder, with some keys of its configuration changed. */
   async reinstall(config: Readonly<Record<string, number>>): Promise<string | undefined> {
     const outages = this.probe.downtimes.length;
-    await this.saveCoverage(SAVE_COVERAGE_MS);
+    // A statement that hangs would delay the exit for the whole limit.
+    const isRead = this.pid !== undefined && this.setup.coverage?.readBeforeKill(this.pid);
+    if (!isRead) await this.saveCoverage(SAVE_COVERAGE_MS);
     this.kill();
     await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
@@ -29,8 +29,10 @@ function repeaterWith(fails: Defect, obstacle?: string): ScriptRepeater {
   };
 }
 
+const scenarioOf = (sql: string) => ({ setup: [], settings: [], past: [], sql, quotaBytes: 4096 });
+
 function leakOf(sql: string, ending: ExecutionRecord['ending']): ExecutionRecord {
-  const scenario = { setup: [], settings: [], past: [], sql, quotaBytes: 4096 };
+  const scenario = scenarioOf(sql);
   return { sql, quotaBytes: 4096, ending, operators: ['Sort'], leakedFiles: 1, scenario };
 }
 
@@ -192,24 +194,40 @@ test('a base that is stopped under a script does not make its finding fail', asy
   expect(begun).toMatchObject([{ label: { name: 'unconfirmed', fails: false, build: { of: 1 } } }]);
 });
 
-test('a slow script that already fails the run leaves the time to a finding that waits', async () => {
+describe('a slow script that recurs on the build alone, while another finding waits', () => {
   const checker = new ContractChecker();
   checker.add(leakOf('SELECT 1', 'cancelled'), 0);
   checker.add({ ...leakOf('SELECT 2', 'cancelled'), operators: ['TopN'] }, 0);
-  let nowUs = 0;
-  const labels: Label[] = [];
-  await labelByScripts(
-    checker.findings().map((finding) => [finding]),
-    {
-      pairs: [{ build: always(), base: never() }],
+  const [first, waiting] = checker.findings() as [ContractFinding, ContractFinding];
+
+  async function labelsOf(...scripts: ContractFinding[]) {
+    let nowUs = 0;
+    const labels: Label[] = [];
+    const executed = new Set<string>();
+    await labelByScripts([scripts, [waiting]], {
+      pairs: [{ build: repeaterWith((sql) => executed.add(sql).has(sql)), base: never() }],
       untilUs: 10e6,
       nowUs: () => (nowUs += 1e6),
       stopping: () => false,
       labelled: ({ label }) => labels.push(label),
-    },
-  );
-  expect(labels).toMatchObject([
-    { name: 'unconfirmed', fails: true, build: { failed: 3 } },
-    { name: 'regression' },
-  ]);
+    });
+    return { labels, executed: [...executed] };
+  }
+
+  test('leaves the time to that finding, and needs no further script', async () => {
+    const further = { ...first, scenario: scenarioOf('SELECT 3') };
+    expect(await labelsOf(first, further)).toMatchObject({
+      labels: [{ name: 'unconfirmed', fails: true, build: { failed: 3 } }, { name: 'regression' }],
+      executed: ['SELECT 1', 'SELECT 2'],
+    });
+  });
+
+  test('goes on if it is a degradation, which counts only as a regression', async () => {
+    const { leakedFiles: _, ...record } = leakOf('SELECT 1', 'cancelled');
+    const onBase = { outcome: 'spilled', quotaBytes: 2048, operators: ['Sort'] } as const;
+    const degraded = new ContractChecker();
+    degraded.add({ ...record, scenario: { ...scenarioOf('SELECT 1'), onBase } }, 0);
+    const { labels } = await labelsOf(...degraded.findings());
+    expect(labels.map(({ name }) => name)).toEqual(['regression', 'regression']);
+  });
 });

@@ -6,7 +6,7 @@ import { formatSize } from '../../../base/size.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { isDegradation } from '../../../checker/contract/degradation.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { environmentOf, type Scenario } from '../../../checker/contract/scenario.ts';
 import type { Label } from '../../../rules/label.ts';
 import { type FindingRepeater, type Repeated, TOO_SLOW } from '../findings/repeater.ts';
 import type { Baseline } from '../findings/script-runner.ts';
@@ -58,7 +58,7 @@ export interface ScriptWork {
   rankOf?(script: ContractFinding, isOwn: boolean): number;
   /** Whether the defect of a confirmed regression explains a finding too. */
   isExplained?(finding: ContractFinding): boolean;
-  /** Is told each finding once no other script can change its label. */
+  /** Is told each finding once it fails the run, or has no script left. */
   labelled(finding: LabelledFinding): void;
 }
 
@@ -79,7 +79,7 @@ export async function labelByScripts(
     .map((one) => ({ ...one, rank: work.rankOf?.(one.script, one.script === one.own[0]) ?? 0 }))
     .sort((a, b) => a.rank - b.rank);
   const queue = [
-    ...groupBy(ranked, ({ script, rank }) => `${rank} ${environmentOf(script)}`).values(),
+    ...groupBy(ranked, ({ script, rank }) => `${rank} ${environmentOf(script.scenario)}`).values(),
   ].flat();
   const tried = new Map(findings.map((own) => [own, [] as LabelledFinding[]]));
   // Each further rank gets half as much of the time.
@@ -101,8 +101,7 @@ export async function labelByScripts(
       }
       if (work.stopping()) return;
       unfinished.delete(script);
-      const isKnown = results?.some(({ label }) => label.name === 'regression');
-      const isFinal = isKnown || !own.some((one) => unfinished.has(one));
+      const isFinal = results?.some(failsRun) || !own.some((one) => unfinished.has(one));
       if (results && isFinal && tried.delete(own)) work.labelled(decisive(results));
     }
   };
@@ -110,8 +109,9 @@ export async function labelByScripts(
   return [...tried.values()].filter((results) => results.length > 0).map(decisive);
 }
 
-function environmentOf({ scenario }: ContractFinding): string {
-  return JSON.stringify([scenario?.server, scenario?.setup]);
+/** A degradation is dropped unless it is a regression. */
+function failsRun(result: LabelledFinding): boolean {
+  return isDegradation(result) ? result.label.name === 'regression' : result.label.fails;
 }
 
 /** One regression suffices, however many other scripts with its signature are inherited. */
@@ -167,7 +167,7 @@ class ScriptTest {
       if (side === 'build' && !isWorthMore(rates, spentUs, shareUs, isFirst ? TRIES.least : 1))
         break;
       // Further repetitions would only rename a failure, while another defect could go unreported.
-      if (spentUs > shareUs && hasFailedAfresh(rates) && isAwaited()) break;
+      if (spentUs > shareUs && this.hasFailedAfresh && isAwaited()) break;
       if (side === 'build' && rates.build.failed === restartAfter) {
         const isFirstRestart = restartAfter++ === FAILURES_BEFORE_RESTART;
         const inherited = isFirstRestart && (await this.underOtherQuota(baselines.base));
@@ -181,6 +181,11 @@ class ScriptTest {
       return this.result(`on the ${side}, ${obstacle}`);
     }
     return this.result();
+  }
+
+  /** Whether the script already fails the run, and has also failed after a restart. */
+  private get hasFailedAfresh(): boolean {
+    return this.rates.build.failed > FAILURES_BEFORE_RESTART && failsRun(this.result());
   }
 
   private async underOtherQuota(baseline: Baseline): Promise<LabelledFinding | undefined> {
@@ -261,11 +266,6 @@ class ScriptTest {
     const rate = label.build.of > 0 && { rate: label.build };
     return { ...(this.example ?? this.finding), ...rate, label: { ...label, reason } };
   }
-}
-
-/** Whether the script already fails the run, and has also failed after a restart. */
-function hasFailedAfresh(rates: BuildRates): boolean {
-  return rates.build.failed > FAILURES_BEFORE_RESTART && recursOnBuildAlone(rates);
 }
 
 function isWorthMore(

@@ -6,8 +6,11 @@ import { UsageError } from '../../../base/usage-error.ts';
 import { span } from '../../../base/virtual-time.ts';
 import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import { isDegradation } from '../../../checker/contract/degradation.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { type ContractFinding, harmOfFinding } from '../../../checker/contract/finding.ts';
 import { withKnownDefect } from '../../../checker/contract/known-defects.ts';
+import { WRONG_VICTIM } from '../../../checker/contract/needless-cancellation.ts';
+import { SPILL_VARIABLE } from '../../../checker/contract/scenario.ts';
 import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import type { ComparedBuilds } from '../../../reports/model/base-comparison.ts';
 import type { MarkedDiff } from '../../../reports/model/change-coverage.ts';
@@ -22,6 +25,7 @@ import type { Label } from '../../../rules/label.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import type { PhasesInput, PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { Interrupted } from '../../../runner/phases/interrupted.ts';
+import { pinnedSettings } from '../../../runner/phases/pinned-settings.ts';
 import type { CompareRequest, CompareWithBase } from '../../../runner/run/open-run.ts';
 import { isCutOff } from '../../../runner/run/time-limit.ts';
 import { entryOf } from '../../../runner/signatures/entry.ts';
@@ -30,6 +34,7 @@ import { coverageOfChange } from '../change/change-coverage.ts';
 import { changeBetween } from '../change/checkout.ts';
 import type { CoverageFolder } from '../process/coverage-folder.ts';
 import { Announcer } from './announcer.ts';
+import { labelByProbe } from './by-probe.ts';
 import { type LabelledFinding, labelByScripts, type ScriptWork } from './by-script.ts';
 import { labelBySeed } from './by-seed.ts';
 import { findDegradations } from './degradation.ts';
@@ -208,9 +213,10 @@ class Comparison {
     const count = Math.max(1, Math.floor(this.input.jobs / 2));
     const { leastShare, mostShare, eachUs } = FOR_LABELS;
     const neededUs = (findings: number): number => (findings * eachUs) / count;
-    const unknown = due.filter((one) => !isKnown(one));
+    const unknown = [...due.filter((one) => !isKnown(one)), ...this.lostCodeCandidates()];
     const control = { ...request, coverage: this.input.coverage };
     await usingPairs(count, request.options, control, async (pairs) => {
+      await this.repeatProbe(pairs[0] as Sides);
       const rounds = unknown.length > 0 ? 2 : 1;
       const untilUs = nowUs() + Math.min(neededUs(unknown.length), mostShare * timeUs);
       await this.repeatFindings(unknown, { ...clock, pairs, rounds, untilUs });
@@ -223,6 +229,15 @@ class Comparison {
       const added = await this.searchBoth(pairs, leftUs);
       await this.repeatFindings([...added, ...due.filter(isKnown)], { ...clock, pairs, rounds });
     });
+  }
+
+  private async repeatProbe(sides: Sides): Promise<void> {
+    const stopping = (): boolean => this.request.stopping();
+    for (const finding of this.findings.values()) {
+      if (finding.isExpected || finding.parts.symptom !== WRONG_VICTIM) continue;
+      const label = await labelByProbe(sides, stopping);
+      if (!stopping()) this.take({ ...finding, label });
+    }
   }
 
   private async repeatFindings(
@@ -244,25 +259,40 @@ class Comparison {
     }
   }
 
+  private newChecker(): ContractChecker {
+    const { expectedFindings } = this.request.options;
+    const { version } = this.input;
+    return new ContractChecker({ expectedFindings, aliasesOf: formerNames, version });
+  }
+
+  private nominate(record: ExecutionRecord, checker: ContractChecker): void {
+    this.samples.add(record, checker.add(record, this.result.simulatedUs));
+  }
+
+  private lostCodeCandidates(): ContractFinding[] {
+    const checker = this.newChecker();
+    for (const record of this.samples.lostCodes.candidates()) this.nominate(record, checker);
+    return checker.findings().filter(({ isExpected }) => !isExpected);
+  }
+
   /** Resolves to the findings that the run did not have. */
   private async searchBoth(
     pairs: readonly Sides[],
     leftUs: (candidates: number) => number,
   ): Promise<ContractFinding[]> {
-    const { request, samples, result } = this;
-    const { expectedFindings } = request.options;
+    const { request, samples } = this;
     const { build, base } = this.input.builds;
-    const checker = new ContractChecker({
-      expectedFindings,
-      aliasesOf: formerNames,
-      version: this.input.version,
-    });
+    const fixed = this.hasFullSearch ? isolatingStatements(build.version, base.version) : [];
+    const pinsSpills = pinnedSettings(request.options.memory).has(SPILL_VARIABLE);
+    const checker = this.newChecker();
+    const isCandidate = (one: ContractFinding): boolean =>
+      !one.isExpected && !isKnown(one) && !this.findings.has(one.name);
     this.compared = await findDegradations(samples.healthyStatements, {
       pairs,
-      leftUs: () => leftUs(checker.findings().filter(({ isExpected }) => !isExpected).length),
+      leftUs: () => leftUs(checker.findings().filter(isCandidate).length),
       stopping: () => request.stopping(),
-      fixed: this.hasFullSearch ? isolatingStatements(build.version, base.version) : [],
-      found: (record) => samples.add(record, checker.add(record, result.simulatedUs)),
+      fixed: fixed.filter(({ server }) => server === undefined || !pinsSpills),
+      found: (record) => this.nominate(record, checker),
     });
     const added = checker.findings().filter(({ name }) => !this.findings.has(name));
     // A degradation is only a candidate so far, but any other violation has been seen.

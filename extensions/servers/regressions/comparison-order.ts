@@ -5,6 +5,7 @@
  */
 import { LineCounts } from '../../../checker/contract/line-counts.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
+import { environmentOf } from '../../../checker/contract/scenario.ts';
 import type { SampledStatement } from './samples.ts';
 
 /** The cost of a statement is the sum of those that apply to it, and the cheapest is next. */
@@ -49,7 +50,7 @@ export class ComparisonOrder {
         statement,
         line,
         operators: kindOf(statement),
-        tables: scenario.setup.join(),
+        tables: environmentOf(scenario),
       };
       this.entries.set(statement, entry);
       this.open.add(entry);
@@ -67,6 +68,12 @@ export class ComparisonOrder {
     if (entry.line !== undefined) this.spend(entry.line, COSTS.sameLine);
     this.spend(entry.operators, COSTS.sameOperators);
     return entry.statement;
+  }
+
+  /** The quota under which the search has seen a statement run its rarest changed line. */
+  aimedQuotaOf(statement: SampledStatement): number | undefined {
+    const { line = '' } = this.entries.get(statement) as Entry;
+    return statement.quotaOfLine?.get(line);
   }
 
   found(statement: SampledStatement): void {
@@ -95,8 +102,12 @@ export class ComparisonOrder {
   }
 }
 
-function kindOf({ scenario: { sql, protocol }, operators, isFixed }: SampledStatement): string {
-  if (isFixed) return sql;
+function kindOf({
+  scenario: { sql, protocol, server },
+  operators,
+  isFixed,
+}: SampledStatement): string {
+  if (isFixed) return JSON.stringify([server, sql]);
   const [verb] = /\w+/.exec(sql.toUpperCase()) ?? [];
   return `${verb} ${suspectsAmong(operators)} ${protocol}`;
 }

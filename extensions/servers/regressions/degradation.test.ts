@@ -4,6 +4,7 @@ import { judge } from '../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../checker/contract/signature.ts';
 import { findDegradations } from './degradation.ts';
 import type { QuotaRepeater } from './quota-ladder.ts';
+import type { SampledStatement } from './samples.ts';
 
 const MIB = 2 ** 20;
 const OPERATORS = ['Sort', 'TableReader'];
@@ -23,7 +24,12 @@ interface Model {
   readonly killSeconds?: number;
   /** The error of its cancellation. */
   readonly error?: string;
+  /** Under this quota alone, in bytes, the error loses its code. */
+  readonly losesCodeAt?: number;
 }
+
+const WITHOUT_CODE =
+  '1105 [executor:8175]Your query has been cancelled due to exceeding the allowed memory limit';
 
 const HEALTHY: Model = { sort: 14, reader: 2, least: 2 };
 
@@ -43,13 +49,17 @@ function serverOf(model: Model): QuotaRepeater {
       if (roomBytes >= needBytes)
         return { ...record, ...analyzed, ending: 'completed', memoryBytes: needBytes };
       if (roomBytes >= least * MIB) return { ...record, ending: 'spilled' };
-      const { error = '8175 cancelled' } = model;
+      const { error = quotaBytes === model.losesCodeAt ? WITHOUT_CODE : '8175 cancelled' } = model;
       return { ...record, ending: 'cancelled', error, memoryBytes: quotaBytes * overshoot };
     },
   };
 }
 
-async function differences(build: Partial<Model>, base: Partial<Model> = {}): Promise<string[]> {
+async function differences(
+  build: Partial<Model>,
+  base: Partial<Model> = {},
+  sampled: Partial<SampledStatement> = {},
+): Promise<string[]> {
   const past = base.buffer ? ['BEGIN'] : [];
   const scenario = { setup: [], settings: [], past, sql: 'SELECT 1', quotaBytes: 0 };
   const found: ExecutionRecord[] = [];
@@ -57,7 +67,7 @@ async function differences(build: Partial<Model>, base: Partial<Model> = {}): Pr
     build: serverOf({ ...HEALTHY, ...build }),
     base: serverOf({ ...HEALTHY, ...base }),
   };
-  const compared = await findDegradations([{ scenario, operators: OPERATORS }], {
+  const compared = await findDegradations([{ scenario, operators: OPERATORS, ...sampled }], {
     pairs: [sides, sides],
     fixed: [],
     leftUs: () => 1,
@@ -85,13 +95,20 @@ test('a lost spill is named with its operator and the quota of the base', async 
 });
 
 test('a cancellation that has lost its code is reported, unless the base has lost it too', async () => {
-  const error =
-    '1105 [executor:8175]Your query has been cancelled due to exceeding the allowed memory limit';
+  const error = WITHOUT_CODE;
   expect(await differences({ error })).toEqual([
     `wrong error: 1105 where the base returns 8175 in Sort; the statement failed with error ${error}`,
   ]);
   expect(await differences({ error }, { error })).toEqual([]);
   expect(await differences({}, { error })).toEqual([]);
+});
+
+test('a statement is also compared under the quota that led it into the change', async () => {
+  const aimed = { changedLines: ['a.go:7'], quotaOfLine: new Map([['a.go:7', 5000]]) };
+  expect(await differences({ losesCodeAt: 5000 })).toEqual([]);
+  expect(await differences({ losesCodeAt: 5000 }, {}, aimed)).toEqual([
+    expect.stringMatching(/^wrong error: 1105 where the base returns 8175 in Sort;/),
+  ]);
 });
 
 test('memory that is counted twice is blamed on the operator that holds it', async () => {

@@ -14,7 +14,7 @@ import { allEnded, onBoth, type Sides } from './sides.ts';
 /** A slower statement would take the time of many others. */
 const BASELINE_US = 10 * SECOND_US;
 
-export interface DegradationWork extends Omit<LadderWork, 'sides'> {
+export interface DegradationWork extends Omit<LadderWork, 'sides' | 'aimedBytes'> {
   readonly pairs: readonly Sides<QuotaRepeater>[];
   /** Statements that the search has not run. */
   readonly fixed: readonly Scenario[];
@@ -46,7 +46,8 @@ export async function findDegradations(
         order.found(statement);
         shared.found(record);
       };
-      if (await compareStatement(statement.scenario, { ...shared, sides, found }))
+      const aimedBytes = order.aimedQuotaOf(statement);
+      if (await compareStatement(statement.scenario, { ...shared, sides, found, aimedBytes }))
         compared.push(statement);
     }
   };

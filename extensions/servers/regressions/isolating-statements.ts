@@ -5,7 +5,7 @@
  */
 import { hasFeature } from '../../../base/releases.ts';
 import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { type Scenario, SPILLS_OFF } from '../../../checker/contract/scenario.ts';
 
 const SETUP = [
   'CREATE TABLE digit (d INT PRIMARY KEY)',
@@ -31,15 +31,21 @@ const CORRELATED = 'a.id < 512 AND a.k > o.d';
 /** A statement, and the variables that choose the implementation of its operator. */
 type Isolating = readonly [sql: string, ...variables: string[]];
 
+const HASH_JOIN: Isolating = [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`];
+const HASH_AGG: Isolating = [
+  `SELECT MAX(m) FROM (${GROUPED} MAX(s) AS m FROM source GROUP BY k DIV 2) q`,
+];
+const SORT: Isolating = ['SELECT id FROM source ORDER BY k DIV 1'];
+
 /** Hash tables, row pointers and the states of aggregate functions, beside few other bytes. */
 const QUERIES: readonly Isolating[] = [
-  [`SELECT /*+ HASH_JOIN(a, b) */ COUNT(*) ${JOINED}`],
+  HASH_JOIN,
   [`SELECT MAX(n) FROM (${GROUPED} COUNT(*) AS n FROM source GROUP BY k DIV 1) q`],
   [
     `SELECT MAX(n) FROM (${GROUPED} COUNT(*) AS n FROM source GROUP BY k DIV 1) q`,
     'tidb_executor_concurrency = 1',
   ],
-  [`SELECT MAX(m) FROM (${GROUPED} MAX(s) AS m FROM source GROUP BY k DIV 2) q`],
+  HASH_AGG,
   [`${GROUPED} COUNT(DISTINCT s) FROM source`],
   [
     'SELECT /*+ STREAM_AGG() */ LENGTH(GROUP_CONCAT(s ORDER BY k)) FROM source',
@@ -47,7 +53,7 @@ const QUERIES: readonly Isolating[] = [
   ],
   ['SELECT /*+ STREAM_AGG() */ GROUP_CONCAT(s), COUNT(DISTINCT s) FROM source GROUP BY id'],
   [`${GROUPED} JSON_LENGTH(JSON_ARRAYAGG(s)), JSON_LENGTH(JSON_OBJECTAGG(id, s)) FROM source`],
-  ['SELECT id FROM source ORDER BY k DIV 1'],
+  SORT,
   [
     'WITH RECURSIVE r AS (SELECT id FROM source UNION SELECT id + 16384 FROM r WHERE id < 16384) SELECT COUNT(*) FROM r',
   ],
@@ -62,6 +68,15 @@ const REOPENED: readonly Isolating[] = [
   `/*+ HASH_JOIN(a, b) */ b.s FROM source a JOIN source b USING (id) WHERE ${CORRELATED} LIMIT 1`,
   `/*+ INL_HASH_JOIN(b) */ b.s ${JOINED} WHERE ${CORRELATED} LIMIT 1`,
 ].map((inner) => [`SELECT (SELECT ${inner}) FROM digit o WHERE o.d < 64`]);
+
+/** These reset their storage for each iteration or group, and must then be able to spill again. */
+const RESET: readonly Isolating[] = [
+  'WITH RECURSIVE r AS (SELECT id, s FROM source UNION ALL SELECT id + 16384, s FROM r WHERE id < 49152) SELECT MAX(s) FROM r',
+  'SELECT /*+ MERGE_JOIN(a, b) */ MAX(b.s) FROM digit a JOIN (SELECT id DIV 8192 AS g, s FROM source) b ON a.d = b.g',
+].map((sql) => [sql]);
+
+/** An operator takes other paths if it may not spill, and must still track its memory. */
+const WITHOUT_SPILLS: readonly Isolating[] = [HASH_JOIN, HASH_AGG, SORT, ...RESET];
 
 /** The optimizer executes these subqueries one after the other, and closes each before the next. */
 const CLOSED: readonly Isolating[] = [
@@ -97,10 +112,13 @@ function withEachJoin(query: Isolating): Isolating[] {
 
 /** @param versions those of both builds, undefined for master */
 export function isolatingStatements(...versions: readonly (string | undefined)[]): Scenario[] {
-  const queries = [...QUERIES, ...REOPENED, ...CLOSED];
+  const queries = [...QUERIES, ...REOPENED, ...RESET, ...CLOSED];
   const hasTwoJoins = versions.every((version) => hasFeature(version, 'tidb_hash_join_version'));
+  const scenariosOf = (reads: readonly Isolating[]): Scenario[] =>
+    (hasTwoJoins ? reads.flatMap(withEachJoin) : reads).map((read) => scenarioOf(read, []));
   return [
-    ...(hasTwoJoins ? queries.flatMap(withEachJoin) : queries).map((one) => scenarioOf(one, [])),
+    ...scenariosOf(queries),
     ...WRITES.map((write) => scenarioOf(write, ['BEGIN PESSIMISTIC'])),
+    ...scenariosOf(WITHOUT_SPILLS).map((one) => ({ ...one, server: { globals: [SPILLS_OFF] } })),
   ];
 }

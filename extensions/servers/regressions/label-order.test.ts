@@ -17,8 +17,18 @@ test('each defect has one finding repeated before any defect has its second', ()
   for (const record of [leak('Sort', 'a.go:1'), leak('TopN', 'a.go:1'), leak('CTE', 'b.go:2')])
     samples.add(record, checker.add(record, 0));
   const findings = checker.findings();
-  const rankOf = rankerOf(scriptsOf(findings, samples), samples);
-  const first = findings.filter((one) => rankOf(one, true) === 0);
+  const scripts = scriptsOf(findings, samples);
+  const rankOf = rankerOf(scripts, samples);
+  const first = scripts.flat().filter((one) => rankOf(one, true) === 0);
   expect(first.map((one) => samples.needsOf(one).rarestLine).sort()).toEqual(['a.go:1', 'b.go:2']);
   expect(findings).toHaveLength(3);
+});
+
+test('a script is repeated with only the tables that it reads', () => {
+  const setup = ['CREATE TABLE used (id INT)', 'CREATE TABLE unused (id INT)'];
+  const scenario = { ...SCENARIO, setup, sql: 'SELECT /*+ HASH_AGG() */ id + /*?*/ 1 FROM used' };
+  const checker = new ContractChecker();
+  checker.add({ ...leak('Sort', 'a.go:1'), scenario }, 0);
+  const scripts = scriptsOf(checker.findings(), new SearchSamples()).flat();
+  expect(scripts.map((one) => one.scenario?.setup)).toEqual([[setup[0]]]);
 });

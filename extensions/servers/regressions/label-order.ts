@@ -2,6 +2,7 @@
 import { isDegradation } from '../../../checker/contract/degradation.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { withKnownDefect } from '../../../checker/contract/known-defects.ts';
+import { withoutUnusedTables } from '../findings/smaller-tables.ts';
 import { groupByDefect } from './same-defect.ts';
 import type { SearchSamples } from './samples.ts';
 
@@ -17,7 +18,15 @@ export function scriptsOf(
     ...findings.filter((one) => !isDegradation(one)).map((one) => [one]),
     ...groupByDefect(findings.filter(isDegradation), (one) => samples.needsOf(one)),
   ];
-  return groups.map((own) => [...own, ...own.flatMap((one) => samples.furtherScripts(one))]);
+  return groups.map((own) =>
+    [...own, ...own.flatMap((one) => samples.furtherScripts(one))].map(withUsedTables),
+  );
+}
+
+/** The tables are filled again after each restart, which takes longer than the repetitions. */
+function withUsedTables(script: ContractFinding): ContractFinding {
+  const { scenario } = script;
+  return scenario ? { ...script, scenario: withoutUnusedTables(scenario) } : script;
 }
 
 /**

@@ -50,6 +50,8 @@ export type QuotaRepeater = Pick<FindingRepeater, 'baselineOf' | 'executeOnce'>;
 
 export interface LadderWork {
   readonly sides: Sides<QuotaRepeater>;
+  /** A quota that leads the statement into the change, which the falling quotas may all miss. */
+  readonly aimedBytes?: number | undefined;
   stopping(): boolean;
   /** Is told each execution on the build that has a violation, which may be a degradation. */
   found(record: ExecutionRecord): void;
@@ -72,6 +74,8 @@ export class QuotaLadder {
   /** Resolves to whether the builds could be compared under any quota. */
   async descend(): Promise<boolean> {
     await this.compare(this.withAmpleMemory());
+    const { aimedBytes = AMPLE_QUOTA_BYTES } = this.work;
+    if (aimedBytes < AMPLE_QUOTA_BYTES) await this.compare({ quotaBytes: aimedBytes });
     const fitsBytes = await this.leastQuotaInMemory();
     if (fitsBytes === undefined) return this.isCompared;
     // These two quotas show the smallest differences that count.

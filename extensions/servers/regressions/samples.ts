@@ -11,6 +11,7 @@ import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { signatureOf, sufficientSignatures } from '../../../checker/contract/signature.ts';
 import { formerNames } from '../../../runner/signatures/former-names.ts';
+import { LostCodes } from './lost-codes.ts';
 import type { Needs } from './same-defect.ts';
 
 /** The bounds on what is kept, so that it does not grow with the run. */
@@ -35,11 +36,14 @@ export interface SampledStatement {
   readonly operators: readonly string[];
   /** Those that any of its executions has run; absent if that is not known. */
   readonly changedLines?: readonly string[];
+  /** For each changed line, the largest quota under which the statement has run it. */
+  readonly quotaOfLine?: ReadonlyMap<string, number>;
   /** Present if it is one of `isolating-statements.ts`. */
   readonly isFixed?: true;
 }
 
 export class SearchSamples {
+  readonly lostCodes = new LostCodes();
   /** By signature, and then by their traits. */
   private readonly examples = new Map<string, Map<string, Example>>();
   /** By SQL; null for one that had a violation or was slow. */
@@ -51,19 +55,23 @@ export class SearchSamples {
     const { scenario, operators = [], seconds = 0 } = record;
     if (scenario === undefined || scenario.lacksRows) return;
     if (!scenario.isScript) this.lineCounts.add(record.changedLines);
+    if (violations.length === 0) this.lostCodes.add(record);
     for (const violation of violations.filter(({ caveat }) => caveat === undefined)) {
       const kept = cached(this.examples, signatureOf(violation), () => new Map());
       const traits = traitsOf(record, scenario);
       if (kept.size < EXAMPLES_KEPT) kept.set(traits.join(), { violation, record, traits });
     }
-    const { sql, mustSpill } = scenario;
-    if (mustSpill !== undefined) return;
+    const { sql, mustSpill, mustCancel } = scenario;
+    if (mustSpill !== undefined || mustCancel) return;
     if (this.statements.size >= STATEMENTS_KEPT && !this.statements.has(sql)) return;
     const isPlain = quotaOutcomeOf(record) !== undefined && scenario.event === undefined;
     const known = this.statements.get(sql);
     if (known === null || beginsWith(sql, 'explain', 'desc', 'describe')) return;
     const changedLines = linesOfAny([record, known ?? {}]);
-    const lines = changedLines && { changedLines };
+    const quotaOfLine = new Map(known?.quotaOfLine);
+    for (const line of isPlain ? (record.changedLines ?? []) : [])
+      quotaOfLine.set(line, Math.max(record.quotaBytes, quotaOfLine.get(line) ?? 0));
+    const lines = changedLines && { changedLines, quotaOfLine };
     if (isPlain && (violations.length > 0 || seconds > LONGEST_SECONDS))
       this.statements.set(sql, null);
     else if (known !== undefined) this.statements.set(sql, { ...known, ...lines });
@@ -148,13 +156,14 @@ function common(lists: readonly (readonly string[] | undefined)[]): string[] {
 }
 
 function traitsOf(record: ExecutionRecord, scenario: Scenario): string[] {
-  const { operators = [], spilledBy = [], ending } = record;
+  const { operators = [], spilledBy = [], changedLines = [], ending } = record;
   const { sql, event = 'no event', protocol = 'text', settings, server } = scenario;
   // How a statement ended tells two defects apart better than its plan does.
   const decisive = [ending, event, `storage ${server?.tmpStorageQuotaBytes !== undefined}`];
   return [
     ...decisive.flatMap((trait) => [1, 2, 3].map((copy) => `${trait} ${copy}`)),
     ...operators,
+    ...changedLines,
     ...spilledBy.map((operator) => `spill of ${operator}`),
     protocol,
     settings.join(),

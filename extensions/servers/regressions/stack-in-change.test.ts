@@ -12,6 +12,11 @@ const DIFF = parseDiff(`diff --git a/pkg/executor/sort.go b/pkg/executor/sort.go
  	e.wait()
 +	close(e.done)
  	return nil
+diff --git a/pkg/util/memory/tracker.go b/pkg/util/memory/tracker.go
+--- a/pkg/util/memory/tracker.go
++++ b/pkg/util/memory/tracker.go
+@@ -7,0 +8,1 @@
++	t.act()
 `);
 
 function frame(name: string, line: number): string {
@@ -63,6 +68,13 @@ test('a dead server fails the run if its stack has a changed function, but not a
     changedLine: 'pkg/executor/sort.go:41',
   });
   expect(labelOf(crashAt(60)).fails).toBe(false);
+});
+
+test('a changed line of the trackers is named only if the stack has no other', () => {
+  const tracker = frame('util/memory.consume', 8).replace('executor/sort', 'util/memory/tracker');
+  const lineAt = (line: number): string | undefined =>
+    labelOf(panicWith(`${tracker}\n${frame('executor.stop', line)}`)).changedLine;
+  expect([41, 60].map(lineAt)).toEqual(['pkg/executor/sort.go:41', 'pkg/util/memory/tracker.go:8']);
 });
 
 test('it does not if the base has shown it, or if it is a known defect of TiDB', () => {

@@ -13,6 +13,9 @@ const CRASHES: readonly ContractFinding['kind'][] = [
 /** The place of a frame, below the name of its function. */
 const FRAME = /(\S+\.go):(\d+)/g;
 
+/** Every cancellation panics in this package, so a change there is named only if no other is. */
+const TRACKERS = 'util/memory/';
+
 /** A fatal error prints all goroutines, of which only the first has crashed. */
 const FIRST_GOROUTINE = /^[\s\S]*?\.go:\d+[\s\S]*?(?=\n\ngoroutine \d|$)/;
 
@@ -48,7 +51,9 @@ function changedLineIn(
   diff: readonly MarkedDiff[],
   takesFunction: boolean,
 ): string | undefined {
-  for (const [, file = '', number] of (FIRST_GOROUTINE.exec(stack)?.[0] ?? '').matchAll(FRAME)) {
+  const frames = [...(FIRST_GOROUTINE.exec(stack)?.[0] ?? '').matchAll(FRAME)];
+  frames.sort(([a], [b]) => Number(a.includes(TRACKERS)) - Number(b.includes(TRACKERS)));
+  for (const [, file = '', number] of frames) {
     const { path, lines = [] } = diff.find((one) => `/${file}`.endsWith(`/${one.path}`)) ?? {};
     const distance = (line: DiffLine): number => Math.abs(line.number - Number(number));
     const [nearest] = lines

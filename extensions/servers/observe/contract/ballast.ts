@@ -18,13 +18,20 @@ const RECOVERY = { tries: 50, pauseMs: 100 };
 /**
  * An idle session fills the heap with variables, which no tracker counts and no kill frees. Closing
  * that session frees them.
+ *
+ * @param fillsAlone whether the variables must reach the limit without what is already in use
  */
-export async function fillHeap(node: SqlNode, limitBytes: number): Promise<Session> {
+export async function fillHeap(
+  node: SqlNode,
+  limitBytes: number,
+  fillsAlone = false,
+): Promise<Session> {
   const ballast = await node.connect();
   try {
     const [[usedBytes] = []] = await rowsOrNone(ballast, MEMORY_IN_USE);
     // About half of what is in use may be garbage.
-    for (let i = 0; Number(usedBytes) / 2 + i * BALLAST_BYTES < limitBytes; i++)
+    const keptBytes = fillsAlone ? 0 : Number(usedBytes) / 2;
+    for (let i = 0; keptBytes + i * BALLAST_BYTES < limitBytes; i++)
       await ballast.execute(`SET @ballast${i} = REPEAT(SPACE(1024), ${BALLAST_BYTES / 1024})`);
     return ballast;
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   type ServerSettings,
   SPILL_VARIABLE,
 } from '../../../../checker/contract/scenario.ts';
+import type { Session } from '../../../../cluster/shared/session.ts';
 import { pinnedSettings } from '../../../../runner/phases/pinned-settings.ts';
 import type { RunOptions } from '../../../../runner/settings/options.ts';
 import { inSession } from '../../connect/server-queries.ts';
@@ -69,8 +70,15 @@ export class OwnAccess extends RealAccess {
   }
 
   async tightenMemoryLimit(): Promise<() => Promise<void>> {
+    return this.lowerMemoryLimit(await fillHeap(this.node, LEAST_LIMIT_BYTES));
+  }
+
+  async exceedMemoryLimit(): Promise<() => Promise<void>> {
+    return this.lowerMemoryLimit(await fillHeap(this.node, LEAST_LIMIT_BYTES, true));
+  }
+
+  private async lowerMemoryLimit(ballast: Session): Promise<() => Promise<void>> {
     const { node } = this;
-    const ballast = await fillHeap(node, LEAST_LIMIT_BYTES);
     await setGlobals(
       node,
       'tidb_server_memory_limit_sess_min_size = 128',

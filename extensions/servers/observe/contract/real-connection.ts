@@ -45,6 +45,8 @@ export class RealConnection implements ObservedConnection {
   protected readonly isAudited: boolean = true;
   /** In a dump, the workers of ANALYZE cannot be told from the server's own statements. */
   private hasHiddenWorkers = false;
+  /** The lines that a blocked statement had run. Those of the KILL that follows are not its cause. */
+  private linesUntilBlocked: readonly string[] | undefined = undefined;
 
   constructor(
     protected readonly observer: NodeObserver,
@@ -137,8 +139,10 @@ export class RealConnection implements ObservedConnection {
     this.hasHiddenWorkers = isAnalyze(sql);
     // The lines that have run so far are not the statement's.
     if (observer.isSerial) observer.node.takeChangedLines?.();
+    this.linesUntilBlocked = undefined;
     return async () => {
-      const changedLines = observer.isSerial && observer.node.takeChangedLines?.();
+      const changedLines =
+        observer.isSerial && (this.linesUntilBlocked ?? observer.node.takeChangedLines?.());
       this.isMeasuring = false;
       observer.endedMs = performance.now();
       const liveMemory = await endProfile?.();
@@ -159,9 +163,11 @@ export class RealConnection implements ObservedConnection {
 
   /** Beside other statements, a dump is worth its cost only once KILL has had no effect. */
   async blockedStacks(wasKilled: boolean): Promise<readonly string[] | undefined> {
-    const { isSerial, monitor } = this.observer;
-    if (this.hasHiddenWorkers) return undefined;
-    return isSerial || wasKilled ? monitor.blockedStacks(wasKilled) : undefined;
+    const { isSerial, monitor, node } = this.observer;
+    if (this.hasHiddenWorkers || !(isSerial || wasKilled)) return undefined;
+    const stacks = await monitor.blockedStacks(wasKilled);
+    if (stacks !== undefined && !wasKilled) this.linesUntilBlocked ??= node.takeChangedLines?.();
+    return stacks;
   }
 
   spinningStack(): Promise<string | undefined> {

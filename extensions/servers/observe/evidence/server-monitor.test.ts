@@ -140,12 +140,12 @@ test("an endless loop in an operator's own worker is named after that worker", a
   expect(signaturesOf({ ending: 'hung', spinning })).toEqual(['hang: sortexec.TopNExec.fetch']);
 });
 
-test('a stall at a reader has one signature, whichever operators wait for it', () => {
+test('a stall is named after the place at which it waits, whichever operators are above it', () => {
   const join = waitIn('executor/join.wait4BuildSide');
   const reader = waitIn('store/copr.(*copIterator).recvFromRespCh');
   const stall = (...blocked: string[]) =>
     signaturesOf({ ending: 'timed out', operators: ['HashJoin'], blocked });
-  expect(stall(join)).toEqual(['hang: no progress until KILL in HashJoin']);
+  expect(stall(join)).toEqual(['hang: no progress until KILL at join.wait4BuildSide']);
   expect(stall(join, reader)).toEqual([
     'hang: no progress until KILL at copr.copIterator.recvFromRespCh',
   ]);

@@ -1,11 +1,10 @@
 import type { Crash } from '../../../../checker/contract/execution.ts';
-import type { FaultRecord } from '../../../../nemesis/faults/fault.ts';
 import { type Diagnosis, failed, ok, skipped } from '../../fault/diagnosis.ts';
 import { describeCrash, silentCrash } from '../../logs/crashes.ts';
 import { ForeignLog } from '../../logs/foreign/foreign-log.ts';
 import type { LogPositions } from '../../logs/log-positions.ts';
 import type { ServerLog } from '../../logs/server-log.ts';
-import { mayStop, type ServerHistory } from '../../logs/unplanned-exits.ts';
+import { type FaultHit, mayStop, type ServerHistory } from '../../logs/unplanned-exits.ts';
 import type { ServersUptime } from '../servers.ts';
 import { CommandLog, type NewLines } from './command-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
@@ -132,6 +131,6 @@ export class LogCollector {
 }
 
 /** A server computes its uptime from the wall clock. */
-function hasSetClock({ fault, hit }: FaultRecord, node: string): boolean {
+function hasSetClock({ fault, hit }: FaultHit, node: string): boolean {
   return (fault === 'skew' || fault === 'strobe') && hit === node;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { spillProbes } from './probes.ts';
+import { spillProbes } from './operators.ts';
 
 const VERSION = 'tidb_hash_join_version';
 const CONCURRENCY = 'tidb_hash_join_concurrency';
