@@ -79,8 +79,9 @@ export class MemorySearch extends CaseClient {
    * @param hasOthers whether the run has further jobs, and so no faults
    */
   async setup(hasOthers = false): Promise<void> {
-    if (this.shared.hasOnlyScripts) return;
     const hasScripts = !this.shared.scripts.isEmpty;
+    if (hasScripts && this.ctx.isVirtual) await this.awaitFirstLeader();
+    if (this.shared.hasOnlyScripts) return;
     this.isProbeDue = this.roundNumber === 0;
     // The settings of later rounds depend on the variables that the server has.
     if (this.roundNumber > 0) this.offers = await this.readOffers();
@@ -173,6 +174,14 @@ export class MemorySearch extends CaseClient {
         await ctx.sleepUs(RETRY_US);
       },
     };
+  }
+
+  /**
+   * A new simulated cluster needs up to 20 s for its first election, and CREATE TABLE waits for it.
+   * Scripts create their tables during the load, so they would lose that much of their time.
+   */
+  private awaitFirstLeader(): Promise<void> {
+    return this.runner.tables.prepare({ setup: ['CREATE TABLE ready (a INT)'] });
   }
 
   private async removeScriptsAndQuery(): Promise<void> {

@@ -7,7 +7,7 @@ import {
 } from '../contract/script-counts.ts';
 import type { RunCheck } from './run-check.ts';
 
-/** So many reasons are shown for the user's own scripts. The details have all. */
+/** So many reasons are shown for the user's own scripts. The details have the rest. */
 const SHOWN_REASONS = 3;
 
 export const SCRIPTS: RunCheck<ScriptCounts> = {
@@ -36,7 +36,6 @@ export const SCRIPTS: RunCheck<ScriptCounts> = {
     const work = `${counted(statements, 'statement')} under pressure, in ${counted(executions, 'execution')}`;
     const reasons = reasonsOf(counts);
     const shown = counts.named ? reasons.slice(0, SHOWN_REASONS) : [];
-    const hasMore = shown.length < reasons.length || shown.some(({ lines }) => lines.length > 1);
     const lines = [
       `${ran}; ${work}`,
       ...(others.length > 0 ? [others.join('; ')] : []),
@@ -45,10 +44,10 @@ export const SCRIPTS: RunCheck<ScriptCounts> = {
         return `${file}:${first}${further}: ${reason}`;
       }),
     ];
-    const details = reasons.map(
-      ({ file, reason, lines }) => `${file}:${lines.join(', ')}: ${reason}`,
-    );
-    return { row: { lines, ...(hasMore && { details }) } };
+    const details = reasons
+      .filter(({ lines }, at) => at >= shown.length || lines.length > 1)
+      .map(({ file, reason, lines }) => `${file}:${lines.join(', ')}: ${reason}`);
+    return { row: { lines, ...(details.length > 0 && { details }) } };
   },
 };
 

@@ -171,11 +171,18 @@ test('a script that the time cuts short leaves the run unknown', async () => {
 
 test('the result names the first statements that did not run, and --verbose names all', async () => {
   const script = `${THOUSAND_ROWS}\nSELECT SLEEP(1);\nSELECT absent FROM d;\nDO SLEEP(2);`;
-  const words = ['run', 'memory', ...FLAGS, '--verbose'];
+  const words = ['run', 'memory', ...FLAGS, '--seed=1', '--verbose'];
   const text = (await wavetankIn(folderWith(script), ...words)).stdout.replaceAll(/\s+/g, ' ');
-  expect(text).toContain('sql/a.sql:7: failed with 1054');
+  expect(text.match(/sql\/a\.sql:7: failed with 1054/g)).toHaveLength(1);
   expect(text).toContain('sql/a.sql:6 and 1 later line: left out, because it waits');
   expect(text).toContain('sql/a.sql:6, 8: left out');
+});
+
+test('the first election of the cluster takes no time from a script', async () => {
+  // With this seed, the first region has no leader for 19 s.
+  const words = ['run', 'memory', ...FLAGS, '--seed=14044199'];
+  const { stdout } = await wavetankIn(folderWith(THOUSAND_ROWS), ...words);
+  expect(stdout).toMatch(/^✓ valid.* 1 of 1 ran to their end/s);
 });
 
 /** The text of every file below a folder, with what it has compressed, also inside a page. */
