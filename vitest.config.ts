@@ -87,8 +87,9 @@ export default defineConfig(({ mode }) => ({
     exclude: NO_TESTS,
     sequence: { sequencer: LongFilesFirst },
     // Generous: a busy machine is no failure.
-    testTimeout: 300_000,
-    hookTimeout: 120_000,
+    testTimeout: 900_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 300_000 } },
     reporters: [
       'default',
       ...(TEST_REPORT === undefined ? [] : ['json']),

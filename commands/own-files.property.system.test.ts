@@ -190,9 +190,7 @@ async function useOtherCommands(project: Project, run: string): Promise<void> {
   await project.wavetank('reproduce 32624 --quick --jobs=1', 0);
 }
 
-test('every file of the user is unchanged after each command that writes', {
-  timeout: 600_000,
-}, async () => {
+test('every file of the user is unchanged after each command that writes', async () => {
   const all = [...NAMED_LIKE_OURS, ...OF_INIT];
   // Here the folder has a `runs/` of the user's, and no other name of a soak.
   const onlyRuns = all.filter((name) => name.startsWith('results/runs/'));

@@ -36,7 +36,7 @@ test('at least 95 % of the runs with one spoiled response are invalid', async ({
   expect(styles).toEqual(new Set(SPOILED_STYLES));
   expect(passed.filter((kind) => !MAY_PASS.some((legal) => legal.test(kind)))).toEqual([]);
   expect(passed.length / runs).toBeLessThanOrEqual(0.05);
-}, 900_000);
+});
 
 test.each([
   ['sql.replaceRefusesDuplicate', /^REPLACE failed with error 1062/],

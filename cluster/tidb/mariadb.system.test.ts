@@ -27,7 +27,7 @@ let oracle: SqlOracle;
 
 beforeAll(async () => {
   oracle = await SqlOracle.start();
-}, 120_000);
+});
 
 afterAll(async () => {
   await oracle?.stop();

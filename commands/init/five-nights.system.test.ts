@@ -113,4 +113,4 @@ test('under act, five nights call a defect new, then known, then not seen', asyn
     rows.find(({ job }) => job === name)?.cells.map((one) => one?.verdict);
   expect(cellsOf('our-changing')).toEqual(['valid', 'valid', 'invalid', 'invalid', 'valid']);
   expect(cellsOf('long-ledger')).toEqual(Array(5).fill('valid'));
-}, 900_000);
+});

@@ -19,7 +19,7 @@ test('wavetank report starts the browser that BROWSER names, unless told not to 
   await wavetankIn(home, 'report', FAILED, '--no-open');
   expect(await wavetankIn(home, 'report', VALID)).toMatchObject({ exitCode: 0, stderr: '' });
   const expected = `${pathToFileURL(at(VALID, 'report.html')).href}\n`;
-  await expect.poll(() => readFileSync(at('opened'), 'utf8'), { timeout: 30_000 }).toBe(expected);
+  await expect.poll(() => readFileSync(at('opened'), 'utf8')).toBe(expected);
   rmSync(at(VALID, 'report.html'));
   vi.stubEnv('BROWSER', './no-such-browser');
   expect(await wavetankIn(home, 'report', VALID)).toEqual({

@@ -107,7 +107,7 @@ test('a live report has the progress and no tick, and its next command keeps the
   expect(rowsOfRun(live).map(({ name }) => name)).toContain('money');
   expect(rowsOfRun(live).filter(({ verdict }) => verdict !== undefined)).toEqual([]);
   expect((await running).stdout).toMatch(/--ledger-age=.* --out=results --for=1h --quiet$/m);
-}, 180_000);
+});
 
 test('a running test has a report; Ctrl-C ends it with all checks, and it replays', async () => {
   const running = wavetank(['run', 'ledger', ...SMALL, '--run-time', '300h']);

@@ -65,9 +65,7 @@ async function verdictsIn(cwd: string): Promise<Record<string, string>> {
   };
 }
 
-test('with a file truncated or removed, every command still says invalid', {
-  timeout: 300_000,
-}, async () => {
+test('with a file truncated or removed, every command still says invalid', async () => {
   const original = temporaryFolder();
   expect((await start(original, `${SHARD} --folder=${FAILED}`)).exitCode).toBe(1);
   expect((await start(original, HEALTHY)).exitCode).toBe(0);
@@ -123,9 +121,7 @@ async function untilViolated(folder: string): Promise<void> {
     await setTimeout(10);
 }
 
-test('after a kill at any moment, no command says valid, and a violation stays', {
-  timeout: 300_000,
-}, async () => {
+test('after a kill at any moment, no command says valid, and a violation stays', async () => {
   const healthy = temporaryFolder();
   await start(healthy, HEALTHY);
   const line = `soak bank --seeds=1..99 --run-time=20s --nemesis=none --bug=txn.pointGetSkipsLock --folder=${FAILED} ${COMMON}`;

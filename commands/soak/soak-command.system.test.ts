@@ -25,7 +25,6 @@ function wavetank(...args: string[]) {
 }
 
 /** Generous, because a busy machine is slow to start processes. */
-const TIMEOUT_MS = 240_000;
 
 // In CI a soak prints no command to resume it.
 beforeEach(() => {
@@ -33,7 +32,7 @@ beforeEach(() => {
   return () => vi.unstubAllEnvs();
 });
 
-describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
+describe('a soak from the command line', () => {
   const SHORT = ['--run-time', '5s', '--nemesis', 'none', '--preset', 'oom', '--scale', '1/1024'];
   const SMALL = ['--accounts', '3', '--concurrency', '2', '--interval', '1s', '--jobs', '2'];
 

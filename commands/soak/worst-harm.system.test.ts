@@ -30,7 +30,7 @@ beforeAll(async () => {
   printed = stdout;
   report = JSON.parse(readFileSync(join(folder, 'night', 'summary.json'), 'utf8'));
   return () => rmSync(folder, { recursive: true });
-}, 600_000);
+});
 
 test('the summary begins with the lost transfer and its seed, and fits one screen', () => {
   const lines = printed.trimEnd().split('\n');

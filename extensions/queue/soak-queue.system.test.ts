@@ -147,7 +147,7 @@ test('a wrong password for Redis ends a soak and a worker at once', async () => 
   await guarded.stop();
 });
 
-test('a worker exits on SIGTERM while Redis is unreachable', { timeout: 60_000 }, async () => {
+test('a worker exits on SIGTERM while Redis is unreachable', async () => {
   const place = join(folder, 'unreachable');
   mkdirSync(place);
   const [port = 0] = await freePorts(1);

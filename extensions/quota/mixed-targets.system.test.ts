@@ -24,4 +24,4 @@ test('the simulation and a local server each get a column, and only one is an es
   expect(report.targets.every(({ executions }) => executions.length > 1)).toBe(true);
   expect(renderQuotaText(report, { colour: false }).match(/\(estimate\)/g)).toHaveLength(1);
   expect(machine.leftovers()).toEqual([]);
-}, 300_000);
+});

@@ -13,7 +13,6 @@ import { mariadbShell } from './testing/mariadb-shell.ts';
 const PROGRAMS = fileURLToPath(new URL('./testing/clients/', import.meta.url));
 const VERSION = '8.0.11-TiDB-v8.5.0';
 /** The first build of Go's driver takes half a minute of CPU time. */
-const TIME_LIMIT_MS = 180_000;
 
 function start(account: ServeOptions['account']): Promise<Serving> {
   const nodes = { tidb: 2, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 } as const;
@@ -143,7 +142,7 @@ test('PyMySQL and SQLAlchemy', async () => {
   ]);
 });
 
-test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
+test('Connector/J', async () => {
   const program = join(PROGRAMS, 'Shop.java');
   expect(await lines('java', ...connectorJFlags(), program, String(serving.port))).toEqual([
     VERSION,
@@ -162,7 +161,7 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
   ]);
 });
 
-test("Go's driver", { timeout: TIME_LIMIT_MS }, async () => {
+test("Go's driver", async () => {
   const folder = join(PROGRAMS, 'go');
   const go = systemProgram('go', 'golang-go');
   // Go downloads the driver into the user's module cache.

@@ -228,24 +228,20 @@ function toml(quota: number): string {
   return `mem-quota-query = ${quota}\n[performance]\nmemory-usage-alarm-ratio = 0.8\n`;
 }
 
-test.each(PROFILE_NAMES)(
-  'the document holds on %s',
-  async (profile) => {
-    for (const [scale, sections] of [
-      [SCALE, [quota, serverLimit, alarm, flowControl]],
-      [64, [spilling]],
-    ] as const) {
-      const reader = new Reader();
-      await reader.start(profile, toml(32 * GIB), scale);
-      try {
-        for (const section of sections) await section(reader, profile);
-      } finally {
-        await reader.stop();
-      }
+test.each(PROFILE_NAMES)('the document holds on %s', async (profile) => {
+  for (const [scale, sections] of [
+    [SCALE, [quota, serverLimit, alarm, flowControl]],
+    [64, [spilling]],
+  ] as const) {
+    const reader = new Reader();
+    await reader.start(profile, toml(32 * GIB), scale);
+    try {
+      for (const section of sections) await section(reader, profile);
+    } finally {
+      await reader.stop();
     }
-  },
-  120_000,
-);
+  }
+});
 
 /**
  * As printed, with 1,000 rows and a quota of 32 GB. Only the limit of the server is lower, so that
@@ -276,4 +272,4 @@ test('the alarm’s example fills a node’s memory, not ours, and delays no cli
   } finally {
     await reader.stop();
   }
-}, 120_000);
+});

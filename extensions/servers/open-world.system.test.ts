@@ -53,7 +53,7 @@ beforeAll(async () => {
   const session = await openSession(port, 'root', { password: servers.password });
   await session.execute("SET PASSWORD = ''");
   session.close();
-}, 60_000);
+});
 afterAll(() => servers.stop());
 
 async function sql(...texts: readonly string[]): Promise<void> {

@@ -132,7 +132,7 @@ describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.htm
         await page.setViewportSize({ width, height: 844 });
         await inEachTab(page, async (tab) => {
           const pageWidth = () => page.evaluate('document.documentElement.scrollWidth');
-          await expect.poll(pageWidth, { timeout: 30_000, message: tab }).toBe(width);
+          await expect.poll(pageWidth, { message: tab }).toBe(width);
           expect(await page.evaluate(FINDINGS), `${tab}, ${colorScheme}`).toEqual([]);
           expect(await page.evaluate(CUT_TABLES), tab).toEqual([]);
         });

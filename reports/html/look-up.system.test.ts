@@ -44,13 +44,12 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
-const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 30_000 });
 const open = (page: Page, path: string, fragment = '') =>
   page.goto(pathToFileURL(path).href + fragment);
 const numbersIn = (page: Page) =>
-  eventually(() => page.locator('.operation > summary > b').allTextContents());
+  expect.poll(() => page.locator('.operation > summary > b').allTextContents());
 const textOf = (page: Page, selector: string) =>
-  eventually(async () => (await page.locator(selector).allTextContents()).join('|'));
+  expect.poll(async () => (await page.locator(selector).allTextContents()).join('|'));
 
 test('every lost transfer is linked, and opens with its statements', () =>
   withPage(async (page) => {
@@ -81,7 +80,7 @@ test('a lost transfer is found by its number, its account and its start_ts', () 
     await numbersIn(page).toContain(`#${index}`);
     await search(`start_ts ${startTs}`);
     await numbersIn(page).toEqual([`#${index}`]);
-    await eventually(async () => page.url()).toContain('find=start_ts');
+    await expect.poll(async () => page.url()).toContain('find=start_ts');
     await page.reload();
     await numbersIn(page).toEqual([`#${index}`]);
   }));
@@ -123,7 +122,7 @@ test('links lead from the index to a seed and back, and from the first run to th
   await withPage(async (page) => {
     const follow = async (name: string | RegExp, title: RegExp): Promise<void> => {
       await page.getByRole('link', { name, exact: true }).first().click();
-      await eventually(() => page.title()).toMatch(title);
+      await expect.poll(() => page.title()).toMatch(title);
     };
     await open(page, join(folder, 'report.html'));
     await follow('all results', /^Runs and soaks/);

@@ -52,10 +52,8 @@ function viewing(report: RunReport, use: (page: Page) => Promise<void>): Promise
   );
 }
 
-/** Polls, because the page renders after the event that changed it. */
-const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 30_000 });
 const textOf = (page: Page, selector: string) =>
-  eventually(async () => (await page.locator(selector).allTextContents()).join('|'));
+  expect.poll(async () => (await page.locator(selector).allTextContents()).join('|'));
 
 async function isOnScreen(page: Page, selector: string): Promise<boolean> {
   const box = await page.locator(selector).first().boundingBox();
@@ -108,14 +106,14 @@ describe('a wrong read on real servers', () => {
       expect(await isOnScreen(page, '#timestamps')).toBe(true);
       expect(await page.locator('#server-evidence table:visible').count()).toBe(0);
       await page.getByRole('button', { name: '…6881244163' }).click();
-      await eventually(() => page.evaluate('navigator.clipboard.readText()')).toBe(SAMPLE_READ_TS);
+      await expect.poll(() => page.evaluate('navigator.clipboard.readText()')).toBe(SAMPLE_READ_TS);
     });
   });
 
   it('has its cause before the totals on a phone, and hides no lane', async () => {
     await viewing(sampleFailure(SAMPLE_WRONG_READ), async (page) => {
       await page.setViewportSize({ width: 390, height: 844 });
-      await eventually(() => isOnScreen(page, '#timestamps')).toBe(true);
+      await expect.poll(() => isOnScreen(page, '#timestamps')).toBe(true);
       expect(await page.locator('#server-evidence ~ #totals').count()).toBe(1);
       const lane = await page.locator('.lane-names span').last().boundingBox();
       expect(lane && lane.x + lane.width).toBeLessThan(390);
@@ -130,7 +128,7 @@ describe('the first screen of a session panic', () => {
       await textOf(page, '#panics h2').toBe('131 session panics');
       await textOf(page, '#known-issue').toMatch(/TiDB issue 32624.*v6\.5\.4/);
       for (const part of ['#panics canvas', '.drawing text.panic:not(.symbol)']) {
-        await eventually(() => isOnScreen(page, part)).toBe(true);
+        await expect.poll(() => isOnScreen(page, part)).toBe(true);
       }
       await textOf(page, '[aria-label="Quota actions"] .current').toContain('panic');
       await textOf(page, '.action').not.toContain('cancel');
@@ -158,7 +156,7 @@ describe('a run in progress', () => {
       writeFileSync(new URL(page.url()), renderHtml(updated(600_000), template));
       await page.clock.fastForward(6000);
       await textOf(page, '#running').toContain('has not been updated since');
-      await eventually(() => page.evaluate('scrollY')).toBe(200);
+      await expect.poll(() => page.evaluate('scrollY')).toBe(200);
 
       await page.getByRole('button', { name: 'Pause reloading' }).click();
       await page.locator('#running [aria-pressed=true]').waitFor();
@@ -212,7 +210,7 @@ describe('the time cursor', () => {
       const link = await page.evaluate<string>('navigator.clipboard.readText()');
       await page.goto('about:blank');
       await page.goto(link);
-      await eventually(() => isOnScreen(page, '#checks h2')).toBe(true);
+      await expect.poll(() => isOnScreen(page, '#checks h2')).toBe(true);
       await openTab(page, 'Summary');
       await textOf(page, '#event').toContain('tikv-1, 0:07:26.501');
 
@@ -236,7 +234,7 @@ describe('the tabs', () => {
       expect(await page.locator('.panel').count()).toBe(1);
       await page.keyboard.press(']');
       await textOf(page, current).toBe('Timeline');
-      await eventually(async () => page.url()).toMatch(/#timeline&t=/);
+      await expect.poll(async () => page.url()).toMatch(/#timeline&t=/);
       expect(await page.locator('#sequence').isVisible()).toBe(false);
       await page.goBack();
       await textOf(page, current).toBe('Summary');
@@ -255,7 +253,7 @@ describe('the tabs', () => {
         await page.goto(`${file}#${section}&t=0:07:20.5&range=400..500`);
         await textOf(page, current).toBe(tab);
         await textOf(page, '#cursor').toBe('0:07:20.500');
-        await eventually(() => isOnScreen(page, `#${section} h2`)).toBe(true);
+        await expect.poll(() => isOnScreen(page, `#${section} h2`)).toBe(true);
       }
     });
   });
@@ -270,7 +268,7 @@ describe('the tabs', () => {
       })`);
       await page.pdf({ format: 'A4' });
       expect(await page.evaluate('printed')).toEqual([await page.locator('nav a').count(), 2, 0]);
-      await eventually(() => page.locator('.panel:visible').count()).toBe(1);
+      await expect.poll(() => page.locator('.panel:visible').count()).toBe(1);
     });
   });
 });
@@ -316,7 +314,7 @@ describe('a valid ledger run', () => {
       await textOf(page, '#tab-timeline .glossary dt').toContain('verification');
       const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
       await page.getByRole('button', { name: 'Dark' }).click();
-      await eventually(background).toBe('rgb(15, 18, 22)');
+      await expect.poll(background).toBe('rgb(15, 18, 22)');
 
       await show(page, withBreaches(0, 0));
       await textOf(page, '#cause').toBe('Money was conserved');

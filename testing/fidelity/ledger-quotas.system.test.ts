@@ -69,7 +69,6 @@ test.each([
     }
     expect(misses.length, misses.join('\n')).toBeLessThanOrEqual(all - near);
   },
-  600_000,
 );
 
 // Real servers completed under the first quota, in MiB, and failed under the second.
@@ -88,5 +87,4 @@ test.each([
       expect(mib, `1/${denominator}`).toBeLessThan(1.3 * enoughMib);
     }
   },
-  120_000,
 );

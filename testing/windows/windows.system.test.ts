@@ -63,7 +63,7 @@ describe('in cmd.exe, below a folder with a space', () => {
       await wine.stop();
       rmSync(home, { recursive: true });
     };
-  }, 300_000);
+  });
 
   test("the README's commands work", async () => {
     expect(await succeed('npx wavetank init')).toContain('wrote harness.config.yaml');

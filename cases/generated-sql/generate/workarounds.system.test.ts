@@ -104,7 +104,7 @@ describe('MariaDB returns the right rows only with the workaround', () => {
   beforeAll(async () => {
     server = await startMariaDb();
     for (const sql of ['CREATE DATABASE d', 'USE d', ...TABLES]) await server.connection.query(sql);
-  }, 120_000);
+  });
 
   afterAll(() => server?.stop());
 

@@ -7,7 +7,6 @@ import { rowsOfRun } from '../../../reports/summary/run-rows.ts';
 import { systemProgram } from '../../../testing/programs/system-package.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
 
-const LONG_MS = 600_000;
 const SOURCE = 'package m\n\nfunc spill() {\n\tstart()\n}\n\nfunc close() {\n\tstop()\n}\n';
 
 /** @param counts of the two functions; undefined for a build without coverage */
@@ -38,39 +37,27 @@ async function runWith(counts: readonly [number, number] | undefined) {
   return { report, lines: rowsOfRun(report).find(({ name }) => name === 'change')?.lines };
 }
 
-test(
-  'the result lists the changed lines that did not run, and the report has the diff',
-  async () => {
-    const { report, lines } = await runWith([1, 0]);
-    expect(report.summary.base?.answer).toMatch(/^no regression/);
-    expect(lines).toEqual([
-      '1 of 2 changed lines ran',
-      expect.stringMatching(/^the search was not aimed at them: /),
-      'did not run: a.go:8',
-    ]);
-    expect(report.change?.[0]?.lines).toContainEqual({
-      text: '+\trelease()',
-      number: 8,
-      mark: 'missed',
-    });
-  },
-  LONG_MS,
-);
+test('the result lists the changed lines that did not run, and the report has the diff', async () => {
+  const { report, lines } = await runWith([1, 0]);
+  expect(report.summary.base?.answer).toMatch(/^no regression/);
+  expect(lines).toEqual([
+    '1 of 2 changed lines ran',
+    expect.stringMatching(/^the search was not aimed at them: /),
+    'did not run: a.go:8',
+  ]);
+  expect(report.change?.[0]?.lines).toContainEqual({
+    text: '+\trelease()',
+    number: 8,
+    mark: 'missed',
+  });
+});
 
-test(
-  'if none of them ran, the first line says so instead of "no regression"',
-  async () => {
-    const { report } = await runWith([0, 0]);
-    expect(report.summary.base?.answer).toMatch(/^none of the changed code ran/);
-    expect(report.summary.base?.answer).not.toContain('no regression');
-  },
-  LONG_MS,
-);
+test('if none of them ran, the first line says so instead of "no regression"', async () => {
+  const { report } = await runWith([0, 0]);
+  expect(report.summary.base?.answer).toMatch(/^none of the changed code ran/);
+  expect(report.summary.base?.answer).not.toContain('no regression');
+});
 
-test(
-  'without coverage, one line says how to get it',
-  async () => {
-    expect((await runWith(undefined)).lines).toEqual([expect.stringContaining('GOFLAGS=-cover')]);
-  },
-  LONG_MS,
-);
+test('without coverage, one line says how to get it', async () => {
+  expect((await runWith(undefined)).lines).toEqual([expect.stringContaining('GOFLAGS=-cover')]);
+});

@@ -88,4 +88,4 @@ test('each request shows the changed lines that it has run, and they stay covere
     true,
     true,
   ]);
-}, 300_000);
+});

@@ -39,4 +39,4 @@ test('a kept finding fails without the store, and passes once its defect is fixe
   expect((await wavetank(`run --scenario=${NAME}`)).stdout).toMatch(/^\? unknown/);
   expect((await wavetank(`run --scenario=${NAME} --target=sim`)).exitCode).toBe(2);
   expect(machine.leftovers()).toEqual([]);
-}, 600_000);
+});

@@ -14,7 +14,6 @@ import { LocalMachine } from '../testing/local-machine.ts';
 const DEFECT = 'export MOCK_DEFECTS=mem.quotaDropsConnection';
 const FINDING = 'session-panic-connection-lost';
 const SEARCH = ['memory', '--search=basic', '--run-time=5s', '--jobs=1'];
-const LONG_MS = 600_000;
 
 /** @param build shell code that runs before the mock starts, as does `base` */
 function machineWith(build: string, base: string) {
@@ -28,162 +27,130 @@ function machineWith(build: string, base: string) {
   return { machine, wavetank, run: () => machine.run(...SEARCH, '--base=bin/base') };
 }
 
-test(
-  'a defect of the build alone is a regression, and can be bisected',
-  async () => {
-    const { machine, wavetank, run } = machineWith(DEFECT, '');
-    const { summary } = await run().report();
-    expect(summary).toMatchObject({ verdict: 'invalid', exitCode: 1, base: { regressions: 1 } });
-    expect(summary.violations?.[0]?.label).toMatchObject({
-      name: 'regression',
-      base: { failed: 0 },
-    });
-    const finding = join(summary.runDir, 'findings', FINDING);
-    const issue = readFileSync(join(machine.folder, finding, 'issue.md'), 'utf8');
-    expect(issue).toContain(`replay ${finding} --bisect=regression`);
-    // Both mocks report the same release, which is no range of commits.
-    expect(issue).toContain('git bisect start <commit with the finding> v8.5.5');
-    const bisect = async (sought: string) =>
-      (await wavetank('replay', finding, `--bisect=${sought}`)).exitCode;
-    expect([await bisect('regression'), await bisect('fix')]).toEqual([1, 0]);
-    machine.install('tidb-server', 'exit 1');
-    expect(await bisect('regression')).toBe(125);
-    expect(machine.leftovers()).toEqual([]);
-  },
-  LONG_MS,
-);
+test('a defect of the build alone is a regression, and can be bisected', async () => {
+  const { machine, wavetank, run } = machineWith(DEFECT, '');
+  const { summary } = await run().report();
+  expect(summary).toMatchObject({ verdict: 'invalid', exitCode: 1, base: { regressions: 1 } });
+  expect(summary.violations?.[0]?.label).toMatchObject({
+    name: 'regression',
+    base: { failed: 0 },
+  });
+  const finding = join(summary.runDir, 'findings', FINDING);
+  const issue = readFileSync(join(machine.folder, finding, 'issue.md'), 'utf8');
+  expect(issue).toContain(`replay ${finding} --bisect=regression`);
+  // Both mocks report the same release, which is no range of commits.
+  expect(issue).toContain('git bisect start <commit with the finding> v8.5.5');
+  const bisect = async (sought: string) =>
+    (await wavetank('replay', finding, `--bisect=${sought}`)).exitCode;
+  expect([await bisect('regression'), await bisect('fix')]).toEqual([1, 0]);
+  machine.install('tidb-server', 'exit 1');
+  expect(await bisect('regression')).toBe(125);
+  expect(machine.leftovers()).toEqual([]);
+});
 
-test(
-  'the result of a regression has a line for it, and fits a screen',
-  async () => {
-    const { wavetank } = machineWith(DEFECT, '');
-    const { stdout } = await wavetank(
-      'run',
-      ...SEARCH,
-      '--target=local',
-      '--seed=1',
-      '--base=bin/base',
-    );
-    expect(stdout).toMatch(/^on build +on base +finding that fails the run\n\d+ of \d+ +0 of /m);
-    expect(stdout).not.toMatch(/^1\) /m);
-    expect(stdout.split('\n').length, stdout).toBeLessThanOrEqual(30);
-  },
-  LONG_MS,
-);
+test('the result of a regression has a line for it, and fits a screen', async () => {
+  const { wavetank } = machineWith(DEFECT, '');
+  const { stdout } = await wavetank(
+    'run',
+    ...SEARCH,
+    '--target=local',
+    '--seed=1',
+    '--base=bin/base',
+  );
+  expect(stdout).toMatch(/^on build +on base +finding that fails the run\n\d+ of \d+ +0 of /m);
+  expect(stdout).not.toMatch(/^1\) /m);
+  expect(stdout.split('\n').length, stdout).toBeLessThanOrEqual(30);
+});
 
-test(
-  'a finding of a script is labelled, and has only the statements that it needs',
-  async () => {
-    // The search sets no quota as small as that.
-    const { machine } = machineWith('export MOCK_DROPS_AT=1', '');
-    const script = `create table other (a int); create table t (a int primary key);
+test('a finding of a script is labelled, and has only the statements that it needs', async () => {
+  // The search sets no quota as small as that.
+  const { machine } = machineWith('export MOCK_DROPS_AT=1', '');
+  const script = `create table other (a int); create table t (a int primary key);
 insert into t values (1), (2);`;
-    writeFileSync(join(machine.folder, 'own.test'), script);
-    const flags = ['--scripts=own.test', '--base=bin/base'];
-    const { contract } = await machine.run(...SEARCH, ...flags).report();
-    expect(contract?.findings.find(({ name }) => name === FINDING)).toMatchObject({
-      label: { name: 'regression' },
-      sql: 'insert into t values (1), (2)',
-      scenario: {
-        isScript: true,
-        setup: expect.not.arrayContaining(['create table other (a int)']),
-      },
-    });
-  },
-  LONG_MS,
-);
+  writeFileSync(join(machine.folder, 'own.test'), script);
+  const flags = ['--scripts=own.test', '--base=bin/base'];
+  const { contract } = await machine.run(...SEARCH, ...flags).report();
+  expect(contract?.findings.find(({ name }) => name === FINDING)).toMatchObject({
+    label: { name: 'regression' },
+    sql: 'insert into t values (1), (2)',
+    scenario: {
+      isScript: true,
+      setup: expect.not.arrayContaining(['create table other (a int)']),
+    },
+  });
+});
 
-test(
-  'a defect of both is inherited, and a soak keeps its bug report',
-  async () => {
-    const { machine, wavetank } = machineWith(DEFECT, DEFECT);
-    const flags = ['--target=local', '--base=bin/base', '--seeds=1..1', '--nemesis=none', '--json'];
-    const { exitCode, stdout } = await wavetank('soak', ...SEARCH, ...flags);
-    const report: SoakReport = JSON.parse(stdout);
-    const { base, folder, expectedViolations = [] } = report;
-    expect(exitCode).toBe(0);
-    expect(base?.answer).toMatch(
-      /^no regression against v8.5.5; .* identical files; \d+ findings? (is|are) inherited/,
-    );
-    const rows = rowsOfSoak(report)
-      .flatMap(({ lines, details = [] }) => [...lines, ...details])
-      .join('\n');
-    expect(rows).toMatch(/^a panic in both builds, as in seed 1/m);
-    expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);
-    const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
-    expect(label).toMatchObject({ name: 'inherited', fails: false });
-    expect(existsSync(join(machine.folder, folder, runDir, 'findings', FINDING))).toBe(true);
-  },
-  LONG_MS,
-);
+test('a defect of both is inherited, and a soak keeps its bug report', async () => {
+  const { machine, wavetank } = machineWith(DEFECT, DEFECT);
+  const flags = ['--target=local', '--base=bin/base', '--seeds=1..1', '--nemesis=none', '--json'];
+  const { exitCode, stdout } = await wavetank('soak', ...SEARCH, ...flags);
+  const report: SoakReport = JSON.parse(stdout);
+  const { base, folder, expectedViolations = [] } = report;
+  expect(exitCode).toBe(0);
+  expect(base?.answer).toMatch(
+    /^no regression against v8.5.5; .* identical files; \d+ findings? (is|are) inherited/,
+  );
+  const rows = rowsOfSoak(report)
+    .flatMap(({ lines, details = [] }) => [...lines, ...details])
+    .join('\n');
+  expect(rows).toMatch(/^a panic in both builds, as in seed 1/m);
+  expect(rows).toMatch(/^session panic: connection lost in seed 1 \(inherited: /m);
+  const { label, runDir = '' } = expectedViolations.find((one) => one.variant === FINDING) ?? {};
+  expect(label).toMatchObject({ name: 'inherited', fails: false });
+  expect(existsSync(join(machine.folder, folder, runDir, 'findings', FINDING))).toBe(true);
+});
 
-test(
-  'a defect that recurs on neither is unconfirmed',
-  async () => {
-    const { machine, wavetank, run } = machineWith(
-      `[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`,
-      '',
-    );
-    const { summary, phases } = await run().report();
-    expect(summary).toMatchObject({ verdict: 'valid', base: { regressions: 0, unconfirmed: 1 } });
-    expect(lengthOfRun({ summary, phases })).toMatch(/ of load; .+ with the comparison$/);
-    machine.install('tidb-server', `${DEFECT}\nexec '${machine.folder}/bin/base' "$@"`);
-    const { stdout } = await wavetank('replay', join(summary.runDir, 'findings', FINDING));
-    expect(stdout).toMatch(/^ {2}regression: repeats \d+ of \d+ on the build, 0 of/m);
-  },
-  LONG_MS,
-);
+test('a defect that recurs on neither is unconfirmed', async () => {
+  const { machine, wavetank, run } = machineWith(
+    `[ -d $ROOT/store/memory/*/findings ] || ${DEFECT}`,
+    '',
+  );
+  const { summary, phases } = await run().report();
+  expect(summary).toMatchObject({ verdict: 'valid', base: { regressions: 0, unconfirmed: 1 } });
+  expect(lengthOfRun({ summary, phases })).toMatch(/ of load; .+ with the comparison$/);
+  machine.install('tidb-server', `${DEFECT}\nexec '${machine.folder}/bin/base' "$@"`);
+  const { stdout } = await wavetank('replay', join(summary.runDir, 'findings', FINDING));
+  expect(stdout).toMatch(/^ {2}regression: repeats \d+ of \d+ on the build, 0 of/m);
+});
 
-test(
-  'Ctrl-C during the comparison keeps the findings, and leaves no server',
-  async () => {
-    const { machine, run } = machineWith(DEFECT, DEFECT);
-    const running = run();
-    await expect.poll(running.stderr, { timeout: LONG_MS }).toContain('comparing with the base');
-    await expect.poll(() => machine.pidsOf(), { timeout: LONG_MS }).not.toEqual([]);
-    running.kill('SIGINT');
-    const { summary } = await running.report();
-    expect(summary).toMatchObject({ exitCode: 1, base: { inherited: 0, unlabelled: 1 } });
-    expect(summary.base?.answer).toContain('incomplete');
-    expect(machine.leftovers()).toEqual([]);
-  },
-  LONG_MS,
-);
+test('Ctrl-C during the comparison keeps the findings, and leaves no server', async () => {
+  const { machine, run } = machineWith(DEFECT, DEFECT);
+  const running = run();
+  await expect.poll(running.stderr).toContain('comparing with the base');
+  await expect.poll(() => machine.pidsOf()).not.toEqual([]);
+  running.kill('SIGINT');
+  const { summary } = await running.report();
+  expect(summary).toMatchObject({ exitCode: 1, base: { inherited: 0, unlabelled: 1 } });
+  expect(summary.base?.answer).toContain('incomplete');
+  expect(machine.leftovers()).toEqual([]);
+});
 
-test(
-  'a label that was printed survives SIGKILL',
-  async () => {
-    const { machine, run } = machineWith(DEFECT, DEFECT);
-    const running = run();
-    await expect.poll(running.stderr, { timeout: LONG_MS, interval: 5 }).toContain('(inherited: ');
-    running.kill('SIGKILL');
-    await running.ended;
-    const store = join(machine.folder, 'store', 'memory');
-    const [name = ''] = readdirSync(store).filter((each) => /^\d/.test(each));
-    const { summary } = readStoredReport(join(store, name));
-    expect(summary.base?.inherited).toBeGreaterThan(0);
-  },
-  LONG_MS,
-);
+test('a label that was printed survives SIGKILL', async () => {
+  const { machine, run } = machineWith(DEFECT, DEFECT);
+  const running = run();
+  await expect.poll(running.stderr, { interval: 5 }).toContain('(inherited: ');
+  running.kill('SIGKILL');
+  await running.ended;
+  const store = join(machine.folder, 'store', 'memory');
+  const [name = ''] = readdirSync(store).filter((each) => /^\d/.test(each));
+  const { summary } = readStoredReport(join(store, name));
+  expect(summary.base?.inherited).toBeGreaterThan(0);
+});
 
-test(
-  'a base that never responds to a statement cannot make the command overrun --for',
-  async () => {
-    // From its second start on, the base ignores every EXPLAIN.
-    const { machine } = machineWith(
-      DEFECT,
-      '[ -d $ROOT/store/memory/*/findings ] && export MOCK_FREEZES=1',
-    );
-    const fromMs = performance.now();
-    const flags = ['memory', '--search=basic', '--for=10s', '--jobs=1', '--base=bin/base'];
-    const { summary } = await machine.run(...flags).report();
-    expect(performance.now() - fromMs).toBeLessThan(70_000);
-    expect(summary.base?.answer).toMatch(/^no confirmed regression .* unconfirmed$/);
-    expect(summary.base?.unlabelled).toBe(0);
-    expect(machine.leftovers()).toEqual([]);
-  },
-  LONG_MS,
-);
+test('a base that never responds to a statement cannot make the command overrun --for', async () => {
+  // From its second start on, the base ignores every EXPLAIN.
+  const { machine } = machineWith(
+    DEFECT,
+    '[ -d $ROOT/store/memory/*/findings ] && export MOCK_FREEZES=1',
+  );
+  const fromMs = performance.now();
+  const flags = ['memory', '--search=basic', '--for=10s', '--jobs=1', '--base=bin/base'];
+  const { summary } = await machine.run(...flags).report();
+  expect(performance.now() - fromMs).toBeLessThan(70_000);
+  expect(summary.base?.answer).toMatch(/^no confirmed regression .* unconfirmed$/);
+  expect(summary.base?.unlabelled).toBe(0);
+  expect(machine.leftovers()).toEqual([]);
+});
 
 test.each([
   ['is missing', 'bin/absent', 'no file or folder'],

@@ -10,13 +10,12 @@ import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 import { RATE, searchFigures } from '../bench/search-figures.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
 
-const POLLING = { timeout: 120_000, interval: 50 };
 const SEARCH = ['memory', '--jobs=2', '--search=basic'];
 
 test('two jobs search two servers for one result, and Ctrl-C leaves neither behind', async () => {
   const machine = new LocalMachine('mock');
   const run = machine.run(...SEARCH, '--for=10m');
-  await expect.poll(run.stderr, POLLING).toMatch(IN_WORKLOAD);
+  await expect.poll(run.stderr).toMatch(IN_WORKLOAD);
   expect(machine.pidsOf('tidb-0')).not.toEqual([]);
   expect(machine.pidsOf('tidb-1')).not.toEqual([]);
   run.kill('SIGINT');
@@ -31,16 +30,16 @@ test('two jobs search two servers for one result, and Ctrl-C leaves neither behi
   for await (const { f, process } of readHistory(folder)) if (f === EXECUTION) jobs.add(process);
   expect([...jobs].sort()).toEqual([0, 1]);
   expect((await searchFigures(report, readHistory(folder)))[RATE]).toBeGreaterThan(0);
-}, 300_000);
+});
 
 test.each(['SIGINT', 'SIGKILL'] as const)('%s while jobs start leaves nothing', async (signal) => {
   const machine = new LocalMachine('mock');
   machine.install('tidb-server', '[ "$1" = -V ] || exec sleep 600');
   const run = machine.run(...SEARCH);
-  await expect.poll(() => machine.pidsOf(), POLLING).toHaveLength(2);
+  await expect.poll(() => machine.pidsOf()).toHaveLength(2);
   run.kill(signal);
   expect((await run.ended).exitCode).toBe(signal === 'SIGINT' ? 3 : undefined);
-  await expect.poll(() => machine.leftovers(), POLLING).toEqual([]);
+  await expect.poll(() => machine.leftovers()).toEqual([]);
 });
 
 test('jobs are refused together with the settings of a cluster', async () => {

@@ -16,7 +16,7 @@ let servers: ExistingMariaDb;
 const home = mkdtempSync(join(tmpdir(), 'wavetank-soak-target-'));
 beforeAll(async () => {
   servers = await startExistingMariaDb('--innodb-flush-log-at-timeout=600');
-}, 60_000);
+});
 afterAll(() => {
   servers.stop();
   rmSync(home, { recursive: true });
@@ -51,7 +51,7 @@ test('a soak on real servers finds lost writes, and leaves the database as it wa
   expect([exitCode, stderr]).toEqual([1, '']);
   expect(JSON.parse(ledger)).toMatchObject({ outcome: 'invalid', check: 'ledger.acked-present' });
   expect(await databases()).toBe(before);
-}, 120_000);
+});
 
 test.each([
   ['--nemesis=loss', /cannot inject loss into .*: its kind has no command for that/],

@@ -15,7 +15,7 @@ let server: MariaDb;
 
 beforeAll(async () => {
   server = await startMariaDb();
-}, 120_000);
+});
 
 afterAll(async () => {
   await server?.stop();

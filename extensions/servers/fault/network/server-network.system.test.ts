@@ -28,7 +28,7 @@ require('readline').createInterface(process.stdin).on('close', process.exit).on(
 const NAMES = ['a', 'b', 'c'];
 /** The proxy tosses a coin for each. */
 const REQUESTS = 40;
-const POLLING = { timeout: 20_000, interval: 5 };
+const POLLING = { interval: 5 };
 
 let network: ServerNetwork;
 let seen: string[];

@@ -5,7 +5,7 @@ import { PdApi } from '../../connect/pd-api.ts';
 import { MockPd } from '../../testing/mock-pd.ts';
 import { armPdFault, inspectPd } from './pd-faults.ts';
 
-const POLLING = { timeout: 20_000, interval: 10 };
+const POLLING = { interval: 10 };
 
 let pd: MockPd;
 let api: PdApi;

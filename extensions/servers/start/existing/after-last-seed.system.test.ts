@@ -12,13 +12,12 @@ import {
 } from '../../../../testing/programs/existing-mariadb.ts';
 import { readResultsLog } from '../../../../testing/samples/sample-soak.ts';
 
-const POLLING = { timeout: 120_000, interval: 50 };
 const SOAK = 'soak bank --concurrency=2 --nemesis=none --run-time=2s --folder=night --yes';
 
 let server: ExistingMariaDb;
 beforeAll(async () => {
   server = await startExistingMariaDb();
-}, 60_000);
+});
 afterAll(() => server.stop());
 
 /** Runs a soak, and acts while it is held just after the verdict of its first seed. */
@@ -33,12 +32,12 @@ async function causesOf(kind: object, seeds: string, act: () => unknown): Promis
   });
   onTestFinished(() => void soak.kill('SIGKILL'));
   const firstRuns = (): readonly string[] => runsIn(join(cwd, 'night/runs/1'));
-  await expect.poll(firstRuns, POLLING).not.toEqual([]);
+  await expect.poll(firstRuns).not.toEqual([]);
   // Its worker goes on, and then waits for the next task.
   soak.kill('SIGSTOP');
   try {
     const first = new RunFolder(firstRuns()[0] as string);
-    await expect.poll(() => first.readRecord().summary?.verdict, POLLING).toBe('valid');
+    await expect.poll(() => first.readRecord().summary?.verdict).toBe('valid');
     await act();
   } finally {
     soak.kill('SIGCONT');
@@ -53,13 +52,13 @@ test('a crash after the last seed of a soak fails that seed, with the cause in i
   expect(await causesOf({ log: server.log }, '1', () => server.do('crash'))).toEqual([
     expect.stringMatching(/crashed; its log says: .* got signal 11/),
   ]);
-}, 180_000);
+});
 
 test('so does a server without a log that is down', async () => {
   expect(await causesOf({}, '1', () => server.do('kill'))).toEqual([
     expect.stringContaining('went down after the run'),
   ]);
-}, 180_000);
+});
 
 test('a restart between two seeds fails the first, by the uptime alone', async () => {
   const restart = (): Promise<string> => {
@@ -71,7 +70,7 @@ test('a restart between two seeds fails the first, by the uptime alone', async (
     expect.stringContaining('went down after the run'),
     'valid',
   ]);
-}, 180_000);
+});
 
 test('a crash that is logged between two seeds counts once', async () => {
   const log = join(temporaryFolder(), 'server.log');
@@ -81,4 +80,4 @@ test('a crash that is logged between two seeds counts once', async () => {
     expect.stringContaining('crashed; its log says: panic'),
     'valid',
   ]);
-}, 180_000);
+});

@@ -32,7 +32,7 @@ beforeAll(async () => {
   server = await startExistingMariaDb();
   // Other tests must not undo what these leave behind.
   vi.stubEnv('TMPDIR', folder);
-}, 60_000);
+});
 afterAll(() => {
   vi.unstubAllEnvs();
   server.stop();
@@ -105,7 +105,7 @@ test('commands inject and undo faults, and a crash is found in the log', async (
   const explanations = result.outages?.map(({ fault }) => fault) ?? [];
   expect(explanations[0]).toBe(`kill ${NAME}`);
   expect(explanations.indexOf(undefined)).toBe(explanations.length - 1);
-}, 60_000);
+});
 
 test('without a log, a restart that no probe has met shows in the uptime', async () => {
   const world = await openWorld({
@@ -120,7 +120,7 @@ test('without a log, a restart that no probe has met shows in the uptime', async
   await world.stop();
   const { crashes } = world.servers.uptime?.({ faults: [], exits: [] }) ?? {};
   expect(crashes).toMatchObject([{ description: `${NAME} restarted without a fault on it` }]);
-}, 60_000);
+});
 
 test('a kill that stops nothing takes no effect, and an old crash is no finding', async () => {
   const target = server.target({ faults: { kill: { do: 'true', undo: 'true' } }, log: server.log });
@@ -155,7 +155,7 @@ test('a failed undo ends the run and the process, and the next start retries it'
 
 test('after SIGKILL, the next start undoes the fault', async () => {
   const program = startProgram(`processes:${server.file}`, 'kill', '1h');
-  await expect.poll(server.isUp, { timeout: 50_000, interval: 100 }).toBe(false);
+  await expect.poll(server.isUp, { interval: 100 }).toBe(false);
   program.kill('SIGKILL');
   await program;
   expect(await nextStart()).toEqual([`undid kill ${NAME}, which an earlier run left active`]);

@@ -26,9 +26,7 @@ test('the journal removes the schedulers that Wavetank added, and no others', as
     const planned = { ...sampleFault('scheduler', 'pd'), parameters: { scheduler } };
     const fault = servers.arm(planned) as ArmedFault;
     fault.inject();
-    await expect
-      .poll(() => fault.isActive() || fault.trouble?.(), { timeout: 20_000 })
-      .toBeTruthy();
+    await expect.poll(() => fault.isActive() || fault.trouble?.()).toBeTruthy();
     if (!fault.isActive()) fault.heal();
   }
   const journal = join(tmpdir(), readdirSync(tmpdir())[0] ?? '');

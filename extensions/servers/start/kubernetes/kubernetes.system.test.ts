@@ -37,7 +37,7 @@ import { KubernetesServers } from './kubernetes-servers.ts';
 import { ClusterLease } from './lease.ts';
 import { ofVersion1 } from './operators.ts';
 
-const POLLING = { timeout: 120_000, interval: 300 };
+const POLLING = { interval: 300 };
 const PD_PORT = 2379;
 const TIDB_CLUSTER = { apiVersion: 'pingcap.com/v1alpha1', kind: 'TidbCluster' };
 
@@ -70,7 +70,7 @@ beforeAll(async () => {
     definitionOf(TIDB_CLUSTER.apiVersion, 'TidbCluster', 'tidbclusters'),
   );
   vi.stubEnv('KUBECONFIG', kubernetes.kubeconfig('wavetank'));
-}, 180_000);
+});
 
 afterAll(async () => {
   await controllers.stop();

@@ -10,7 +10,6 @@ import { readResultsLog } from '../../../../testing/samples/sample-soak.ts';
 import { LocalMachine } from '../../testing/local-machine.ts';
 import { entryLine, SAMPLE_ALARMS } from '../../testing/sample-logs.ts';
 
-const POLLING = { timeout: 120_000, interval: 50 };
 const SOAK = `soak bank --target=local --pd-replicas=1 --tikv-replicas=2 --tidb-replicas=1
   --concurrency=2 --transfers-per-second=10 --txn-styles=prepared --table-features=index
   --tidb-switches=tidb_constraint_check_in_place=off --nemesis=none --run-time=2s --folder=night`;
@@ -27,12 +26,12 @@ async function soakWith(seeds: string, act: (log: string, pid: number) => void) 
   });
   onTestFinished(() => void soak.kill('SIGKILL'));
   const firstRuns = (): readonly string[] => runsIn(join(night, 'runs', '1'));
-  await expect.poll(firstRuns, POLLING).not.toEqual([]);
+  await expect.poll(firstRuns).not.toEqual([]);
   // Its worker goes on, and then waits for the next task.
   soak.kill('SIGSTOP');
   try {
     const first = new RunFolder(firstRuns()[0] as string);
-    await expect.poll(() => first.readRecord().summary?.verdict, POLLING).toBe('valid');
+    await expect.poll(() => first.readRecord().summary?.verdict).toBe('valid');
     const [pid] = machine.pidsOf('tikv-1') as [number];
     act(join(readlinkSync(`/proc/${pid}/cwd`), 'server.log'), pid);
   } finally {

@@ -14,7 +14,6 @@ import { readResultsLog } from '../../../../testing/samples/sample-soak.ts';
 import { readClusterFile, serversIn } from '../../process/cluster-file.ts';
 import { LocalMachine } from '../../testing/local-machine.ts';
 
-const POLLING = { timeout: 120_000, interval: 50 };
 const NODES = ['--pd-replicas=1', '--tikv-replicas=2', '--tidb-replicas=1'];
 const BANK = ['bank', ...NODES, '--concurrency=2', '--transfers-per-second=10'];
 
@@ -161,11 +160,9 @@ test("the ledger's load is measured, printed and saved, except for what a flag g
 test('an unplanned kill makes the run invalid, names the server, and keeps the data', async () => {
   const machine = new LocalMachine('mock');
   const run = machine.run(...BANK, '--run-time=5m', '--nemesis=shuffle-leader-scheduler');
-  await expect
-    .poll(run.stderr, POLLING)
-    .toMatch(new RegExp(` loading$|${IN_WORKLOAD.source}`, 'm'));
+  await expect.poll(run.stderr).toMatch(new RegExp(` loading$|${IN_WORKLOAD.source}`, 'm'));
   for (const pid of machine.pidsOf('tikv-1')) process.kill(pid, 'SIGKILL');
-  await expect.poll(() => machine.pidsOf('tikv-1'), POLLING).toEqual([]);
+  await expect.poll(() => machine.pidsOf('tikv-1')).toEqual([]);
   run.kill('SIGINT');
   const { summary } = await run.report();
   expect([summary.verdict, summary.cause]).toEqual([
@@ -187,9 +184,9 @@ test('replay gives a killed ledger the verdict of its history, and its findings'
   const load = ['--accounts=50', '--concurrency=2', '--transfers-per-second=10'];
   const calm = ['--nemesis=none', '--quota-probe=off', '--run-time=5m'];
   const run = machine.run('ledger', ...NODES, ...load, ...calm);
-  await expect.poll(run.stderr, POLLING).toMatch(IN_WORKLOAD);
+  await expect.poll(run.stderr).toMatch(IN_WORKLOAD);
   for (const pid of machine.pidsOf('tikv-1')) process.kill(pid, 'SIGKILL');
-  await expect.poll(run.stderr, POLLING).toMatch(VIOLATION);
+  await expect.poll(run.stderr).toMatch(VIOLATION);
   run.kill('SIGKILL');
   await run.ended;
   const replayed = await wavetankIn(machine.folder, 'replay', '--json');
@@ -199,17 +196,17 @@ test('replay gives a killed ledger the verdict of its history, and its findings'
   expect(said).toContain('tikv-1 crashed');
   expect(said).toContain('only its stored history was checked');
   expect(readRunStatus(new RunFolder(resolve(machine.folder, runDir))).state).toBe('finished');
-  await expect.poll(() => machine.leftovers(), POLLING).toEqual([]);
+  await expect.poll(() => machine.leftovers()).toEqual([]);
 });
 
 test.each(['SIGINT', 'SIGKILL'] as const)('%s during the start leaves nothing', async (signal) => {
   const machine = new LocalMachine('mock');
   machine.install('tidb-server', '[ "$1" = -V ] || exec sleep 600');
   const run = machine.run(...BANK);
-  await expect.poll(() => machine.pidsOf('tidb-0'), POLLING).toHaveLength(1);
+  await expect.poll(() => machine.pidsOf('tidb-0')).toHaveLength(1);
   run.kill(signal);
   expect((await run.ended).exitCode).toBe(signal === 'SIGINT' ? 3 : undefined);
-  await expect.poll(() => machine.leftovers(), POLLING).toEqual([]);
+  await expect.poll(() => machine.leftovers()).toEqual([]);
 });
 
 test('a failed start quotes the server, exits with 2, and leaves only the logs', async () => {
@@ -265,7 +262,7 @@ test('a seed that is interrupted while its servers start has no result', async (
   const night = join(machine.folder, 'night');
   const isStarting = (): boolean =>
     existsSync(join(night, 'runs', '1')) && machine.pidsOf('pd-0').length > 0;
-  await expect.poll(isStarting, POLLING).toBe(true);
+  await expect.poll(isStarting).toBe(true);
   soak.kill('SIGTERM');
   expect(await soak).toMatchObject({
     exitCode: 3,

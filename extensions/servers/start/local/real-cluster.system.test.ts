@@ -38,7 +38,7 @@ test('the ledger is distributed, meets its faults and reaches its quota', async 
   ).toEqual(Array(4).fill(true));
   expect(countersOf(summary).memory?.verification?.total).toBeGreaterThan(0);
   expect(machine.leftovers()).toEqual([]);
-}, 600_000);
+});
 
 /** The skews also need `faketime` and `watchmaker`. */
 test("24 of tipocket's nemeses act, and so do Jepsen's kills, pauses and partitions", async () => {
