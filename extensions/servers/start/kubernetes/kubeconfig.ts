@@ -1,6 +1,7 @@
 import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { KubeConfig, type RequestContext } from '@kubernetes/client-node';
 import { UsageError } from '../../../../base/usage-error.ts';
+import { startTimeout } from '../../../../runner/mysql-client/timeout.ts';
 
 export const REQUEST_LIMIT_MS = 10_000;
 export const LOGIN_LIMIT_MS = 60_000;
@@ -32,7 +33,7 @@ class AbortingKubeConfig extends KubeConfig {
     };
     if (this.closing.aborted) abort();
     this.closing.addEventListener('abort', abort);
-    setTimeout(abort, ABORT_MS).unref();
+    startTimeout(ABORT_MS, abort, { ref: false });
     context.setSignal(request.signal);
   }
 
