@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
@@ -97,9 +99,13 @@ test('replay saves the verdict of a killed ledger, and says how to continue', as
   const ledger = ['ledger', '--accounts=50', '--concurrency=3', '--transfers-per-second=2'];
   const run = start(project, 'run', ...ledger, '--nemesis=none', '--seed=1', '--run-time=100h');
   while (!existsSync(pageIn(project))) await sleep(50);
-  // Only a run that has covered a second can be continued.
-  const history = join(pageIn(project), '..', 'history-000.ndjson');
-  while (readFileSync(history, 'utf8').split('"f":"transfer"').length < 20) await sleep(50);
+  // A replay ends at the latest report, and only a second of load or more can be continued.
+  const loadUs = (): number => {
+    const { phases } = readStoredReport(join(pageIn(project), '..'));
+    const load = phases.find(({ name }) => name === 'safety');
+    return load === undefined ? 0 : load.untilUs - load.fromUs;
+  };
+  await expect.poll(loadUs).toBeGreaterThan(5 * SECOND_US);
   run.kill('SIGKILL');
   await run;
   await expectChecked(project, 'unknown');

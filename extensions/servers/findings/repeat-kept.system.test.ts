@@ -17,8 +17,10 @@ test('a kept finding fails without the store, and passes once its defect is fixe
   const wavetank = (line: string) =>
     execa(process.execPath, [PROGRAM, ...line.split(' ')], { cwd: folder, env, reject: false });
   writeFileSync(join(folder, 'own.sql'), 'CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2);');
-  const search = 'soak memory --target=local --scripts=own.sql --run-time=3s --seeds=1..1';
-  await wavetank(`${search} --nemesis=none --no-shrink --folder=store/night`);
+  // This is wall time. An idle machine reaches the defect in a second, and a busy one much later.
+  const search = 'soak memory --target=local --scripts=own.sql --run-time=20s --seeds=1..1';
+  const found = await wavetank(`${search} --nemesis=none --no-shrink --folder=store/night`);
+  expect(found.exitCode, found.stdout).toBe(1);
   const finding = `store/night/runs/1/findings/${NAME}`;
   const kept = await wavetank(`shrink ${finding} --keep --budget=2s`);
   expect(kept.stdout, kept.stderr).toContain(`run --scenario=${NAME}`);
