@@ -283,7 +283,7 @@ describe('run and plan', () => {
     expect([
       await stores('--seed=2'),
       await stores('--seed=3'),
-      await stores('--tikv-replicas=4'),
+      await stores('--seed=2', '--tikv-replicas=4'),
     ]).toEqual([3, 5, 4]);
     const { stderr } = await wavetankIn(project, 'run', '--scenario=stores,other');
     expect(stderr).toContain('a run has one scenario');
