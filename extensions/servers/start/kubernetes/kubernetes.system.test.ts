@@ -38,6 +38,7 @@ import { ClusterLease } from './lease.ts';
 import { ofVersion1 } from './operators.ts';
 
 const POLLING = { interval: 300 };
+const FIXED = ['--seed=1', '--no-config'];
 const PD_PORT = 2379;
 const TIDB_CLUSTER = { apiVersion: 'pingcap.com/v1alpha1', kind: 'TidbCluster' };
 
@@ -87,7 +88,7 @@ function flagsFor(cluster: string, runTime: string, ...faults: string[]): string
   writeFileSync(plan, `faults: [${faults.map((fault) => `{ ${fault} }`).join()}]`);
   const target = `--target=kubernetes:default/${cluster}/${cluster}`;
   const load = ['--concurrency=2', '--transfers-per-second=10'];
-  return ['ledger', target, `--plan=${plan}`, `--run-time=${runTime}`, ...load, '--no-config'];
+  return ['ledger', target, `--plan=${plan}`, `--run-time=${runTime}`, ...load, ...FIXED];
 }
 
 function causesOf(
@@ -276,23 +277,6 @@ describe.concurrent('with Chaos Mesh', () => {
     }
   });
 
-  test.for([['--run-time=24h', '--nemesis=random_kill,subcritical_skews'], ['--run-time=1h']])(
-    'the API server keeps the whole export of a plan with %s',
-    async (flags, { expect }) => {
-      const plan = join(folder, `plan-${plans++}.yaml`);
-      const wavetank = (...args: string[]) => execa(process.execPath, [PROGRAM, ...args]);
-      writeFileSync(
-        plan,
-        (await wavetank('plan', 'ledger', '--seed=7', '--no-config', ...flags)).stdout,
-      );
-      const { stdout } = await wavetank('export', `--chaos-mesh=${plan}`);
-      const workflows = parseAllDocuments(stdout).map((document) => document.toJS());
-      expect(workflows).not.toEqual([]);
-      for (const workflow of workflows)
-        expect((await controllers.objects.create(workflow)).spec).toMatchObject(workflow.spec);
-    },
-  );
-
   test('a TiKV panic, which exits with 1, makes the run invalid', async ({ expect }) => {
     const { verdict, causes } = await run('panic', [], async () => {
       controllers.exit('panic-tikv-1', 1);
@@ -348,4 +332,23 @@ describe.concurrent('with Chaos Mesh', () => {
     expect(objects.filter((each) => JSON.stringify(each).includes('"ready"'))).toEqual([]);
     expect(pd.schedulers).not.toContain('shuffle-leader-scheduler');
   });
+
+  // Parsing a large export blocks this process, and with it the controllers of the other tests.
+  test.for([['--run-time=24h', '--nemesis=random_kill,subcritical_skews'], ['--run-time=1h']])(
+    'the API server keeps the whole export of a plan with %s',
+    { concurrent: false },
+    async (flags, { expect }) => {
+      const plan = join(folder, `plan-${plans++}.yaml`);
+      const wavetank = (...args: string[]) => execa(process.execPath, [PROGRAM, ...args]);
+      writeFileSync(
+        plan,
+        (await wavetank('plan', 'ledger', '--seed=7', '--no-config', ...flags)).stdout,
+      );
+      const { stdout } = await wavetank('export', `--chaos-mesh=${plan}`);
+      const workflows = parseAllDocuments(stdout).map((document) => document.toJS());
+      expect(workflows).not.toEqual([]);
+      for (const workflow of workflows)
+        expect((await controllers.objects.create(workflow)).spec).toMatchObject(workflow.spec);
+    },
+  );
 });
