@@ -135,8 +135,8 @@ test('a running test has a report; Ctrl-C ends it with all checks, and it replay
 });
 
 test('--for ends a run on wall time, and the printed command repeats it exactly', async () => {
-  const args = ['--accounts=50', '--concurrency=4', '--transfers-per-second=2', '--for=1s'];
-  const first = await wavetankIn(folder, 'run', 'ledger', ...args, '--json', '--quiet');
+  const args = ['--accounts=50', '--concurrency=4', '--transfers-per-second=2', '--for=3s'];
+  const first = await wavetankIn(folder, 'run', 'ledger', ...args, '--seed=1', '--json', '--quiet');
   const summary: RunSummary = JSON.parse(first.stdout);
   expect(summary).toMatchObject({ verdict: 'valid', endedEarly: { reason: 'wall-time' } });
   const file = join(runFolder() ?? '', 'report.json');
@@ -163,7 +163,7 @@ test('Ctrl-C keeps the verdict of a large run even if signals kill, as on Window
     ChildProcess.prototype.kill = function () { return kill.call(this, 'SIGKILL'); };`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(windows)}`;
   const flags = ['--no-config', '--nemesis=none', '--quota-probe=off', `--accounts=${MANY_ROWS}`];
-  const args = [preload, PROGRAM, 'run', 'ledger', ...flags, '--json'];
+  const args = [preload, PROGRAM, 'run', 'ledger', ...flags, '--seed=1', '--json'];
   const running = execa(process.execPath, args, { cwd: folder, reject: false });
   for await (const line of running.iterable({ from: 'stderr' })) {
     if (IN_WORKLOAD.test(line) && !running.killed) running.kill('SIGINT');
@@ -205,7 +205,7 @@ describe('a run that is busy loading ten million accounts', () => {
 });
 
 test('a run whose accounts exceed the heap is unknown, and says what to change', async () => {
-  const args = [PROGRAM, 'run', 'bank', '--no-config', '--accounts', '20000000'];
+  const args = [PROGRAM, 'run', 'bank', '--no-config', '--seed=1', '--accounts', '20000000'];
   const heap = '--max-old-space-size=48';
   const run = await execa(process.execPath, [heap, ...args], { cwd: folder, reject: false });
   expect(run.exitCode).toBe(3);

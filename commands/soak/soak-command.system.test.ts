@@ -90,7 +90,7 @@ describe('a soak from the command line', () => {
 
   test('has workers that stop when their parent is gone', async () => {
     const args = ['--tied', '--no-config', '--json', '--run-time', '300h', ...SHORT.slice(2)];
-    const worker = wavetank('run', ...args, ...SMALL.slice(0, -2));
+    const worker = wavetank('run', '--seed=1', ...args, ...SMALL.slice(0, -2));
     while (!existsSync(join(folder, 'store', 'ledger'))) await pause();
     worker.stdin?.end();
     const { exitCode, stdout } = await worker;

@@ -162,7 +162,7 @@ test.each([
 
 test('a script that the time cuts short leaves the run unknown', async () => {
   const folder = folderWith(THOUSAND_ROWS + 'SELECT * FROM d;'.repeat(5000));
-  const flags = ['--scripts=sql', '--run-time=1s', '--nemesis=none', '--json'];
+  const flags = ['--scripts=sql', '--run-time=1s', '--nemesis=none', '--seed=1', '--json'];
   const summary = JSON.parse(
     (await wavetankIn(folder, 'run', 'memory', ...flags)).stdout,
   ) as RunSummary;

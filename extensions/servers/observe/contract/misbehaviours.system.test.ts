@@ -34,6 +34,7 @@ async function ledgerWith(
     'ledger',
     `--target=mysql://root@127.0.0.1:${port}`,
     ...size,
+    '--seed=1',
     '--json',
     '--quiet',
   ];
