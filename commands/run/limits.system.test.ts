@@ -67,7 +67,10 @@ test('control characters in the name of a rule do not reach the terminal', async
       rules: { [${rule}]: () => ({ cause: ${rule}, ops: [0] }) },
     };`,
   );
-  for (const line of ['run ./named.mjs --run-time=10ms --nemesis=none --verbose', 'check last']) {
+  for (const line of [
+    'run ./named.mjs --seed=1 --run-time=10ms --nemesis=none --verbose',
+    'check last',
+  ]) {
     const { stdout, stderr } = await wavetankIn(home, ...line.split(' '));
     expect(stdout).toContain('named.a␛[31m ::error::b');
     expect(stdout + stderr).not.toContain('\u001b');

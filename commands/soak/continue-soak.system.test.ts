@@ -29,7 +29,9 @@ test('--folder refuses a folder whose files a soak would replace, and --out keep
     'results holds no soak, and a soak would replace results/runs',
   );
   writeFileSync(join(cwd, 'results/index.html'), '<html>mine</html>');
-  const run = await wavetank('run bank --run-time=1s --nemesis=none --no-config --out=results');
+  const run = await wavetank(
+    'run bank --seed=1 --run-time=1s --nemesis=none --no-config --out=results',
+  );
   expect([run.exitCode, run.stderr]).toEqual([
     0,
     expect.stringContaining('Wavetank did not make it'),

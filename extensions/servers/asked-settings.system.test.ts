@@ -58,7 +58,7 @@ describe('an existing server', () => {
       `${PLAIN_SQL}nemesis: [random_kill]\ncluster: { tikv: 4 }\nmemory: { quota: 16MB }\n`,
     );
     const said = /nemesis, cluster.tikv of the configuration/g;
-    const run = await wavetank('run bank --run-time=1s');
+    const run = await wavetank('run bank --seed=1 --run-time=1s');
     expect([run.exitCode, run.all.match(said)?.length]).toEqual([0, 1]);
     const page = /^report: (.*)/m.exec(run.all)?.[1] ?? '';
     const record = JSON.parse(readFileSync(join(machine.folder, page, '../run.json'), 'utf8'));
@@ -79,7 +79,7 @@ describe('a local TiDB without PD and TiKV', () => {
 
   test('refuses the nodes and faults that need them, with flags that make the scenario run', async () => {
     const wavetank = commandsOn(new LocalMachine('mock-tidb'), SCENARIO);
-    const command = 'run --scenario=issue --target=local';
+    const command = 'run --scenario=issue --seed=1 --target=local';
     const refused = await wavetank(command);
     expect(refused.exitCode).toBe(2);
     expect(refused.all).toContain(

@@ -28,6 +28,7 @@ test('MariaDB passes the ledger through kills and a pause', async () => {
   );
   const where = [`--target=processes:${EXAMPLE}`, '--no-config', '--out', folder, '--plan', plan];
   const size = [
+    '--seed=1',
     '--run-time=11s',
     '--concurrency=10',
     '--transfers-per-second=200',

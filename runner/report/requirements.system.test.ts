@@ -73,7 +73,10 @@ describe('named faults', () => {
     const folder = temporaryFolder();
     const step = '{ at: 0s, until: 1s, after: { event: merge }, fault: kill, target: tikv-0 }';
     writeFileSync(join(folder, 'plan.yaml'), `faults:\n  - ${step}\n`);
-    const { stdout } = await wavetank(`run bank --run-time=2s --plan=plan.yaml ${LIGHT}`, folder);
+    const { stdout } = await wavetank(
+      `run bank --seed=1 --run-time=2s --plan=plan.yaml ${LIGHT}`,
+      folder,
+    );
     expect(stdout).toMatch(/unknown.*no fault of the plan acted/s);
   });
 });
