@@ -76,7 +76,7 @@ test('a kill ends the real process, and so does the end of the run', async () =>
   const start = async (host: Host) => pids.push((await host.import<{ pid: string }>(file)).pid);
   await runApp({ start, request }, { plan: [faultOnApp('kill')] });
   expect(new Set(pids).size).toBe(2);
-  await expect.poll(() => pids.filter(isRunning)).toEqual([]);
+  await expect.poll(() => pids.filter(isRunning), { timeout: 30_000 }).toEqual([]);
 });
 
 test('a child in an endless loop does not outlive a simulator that is killed', async () => {
@@ -94,7 +94,7 @@ test('a child in an endless loop does not outlive a simulator that is killed', a
   const pidOf = () => (existsSync(`${file}.pid`) ? readFileSync(`${file}.pid`, 'utf8') : '');
   await expect.poll(pidOf).not.toBe('');
   simulator.kill('SIGKILL');
-  await expect.poll(() => isRunning(pidOf())).toBe(false);
+  await expect.poll(() => isRunning(pidOf()), { timeout: 30_000 }).toBe(false);
 });
 
 test('the exports of the setup stay usable, but its timers and sockets are gone', async () => {

@@ -67,7 +67,7 @@ function startProgram(target: string, fault: string, until: string) {
   writeFileSync(plan, JSON.stringify({ faults: [{ at: '0s', until, fault, target: NAME }] }));
   const flags = ['--target', target, '--plan', plan, '--run-time=2h', '--concurrency=3'];
   const args = [PROGRAM, 'run', 'ledger', ...flags, '--seed=1', '--no-config', '--json'];
-  return execa(process.execPath, args, { cwd: folder, reject: false, timeout: 300_000 });
+  return execa(process.execPath, args, { cwd: folder, reject: false, timeout: 60_000 });
 }
 
 /** The messages of the next start. */
