@@ -22,8 +22,12 @@ test('a kept failure fails without the store, and passes without its defect', as
   writeFileSync(join(project, 'harness.config.yaml'), CONFIG);
   const flags = '--run-time=200ms --concurrency=4 --preset=hot --bug=txn.pointGetSkipsLock';
   expect((await wavetank(project, `run bank --seed=1 ${flags}`)).exitCode).toBe(1);
+  // The user's changes to an earlier shrunk run are neither lost, nor part of the kept scenario.
+  const earlier = JSON.parse((await wavetank(project, 'shrink --json')).stdout);
+  writeFileSync(join(project, earlier.config), 'case: register');
   const { stdout } = await wavetank(project, 'shrink --keep --json');
   const shrunk = JSON.parse(stdout);
+  expect(readFileSync(join(project, earlier.config), 'utf8')).toBe('case: register');
   const { stdout: ofShrunk } = await wavetank(
     project,
     `run --config=${shrunk.config} --plan=${shrunk.plan} --json`,

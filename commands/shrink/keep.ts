@@ -8,7 +8,6 @@ import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
-import { configFileOf, DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { withScenarios } from '../../runner/scenarios/add-scenarios.ts';
@@ -26,7 +25,6 @@ import {
   isThere,
   normalized,
   readBytes,
-  readText,
 } from '../../runner/settings/read-text.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
 import { MEMORY_SETTINGS } from '../../runner/settings/setting-groups.ts';
@@ -59,44 +57,38 @@ const FINDING_RUN_TIME = '30m';
 
 interface Configuration {
   readonly file: string;
-  readonly saved: Uint8Array;
+  /** Undefined if the file does not exist yet. */
+  readonly saved: Uint8Array | undefined;
   readonly before: FileSettings;
 }
 
-/** @param config the value of `--config` */
-export async function keepRun(
-  report: ShrinkReport,
-  config?: string | false,
-): Promise<KeptScenario> {
-  const configuration = readConfiguration(config);
+/** @param file the configuration */
+export async function keepRun(report: ShrinkReport, file: string): Promise<KeptScenario> {
   const { options } = await resolve(undefined, { config: report.config, plan: report.plan });
-  const name = freeName(failureName(report), configuration);
-  const { edited, ...kept } = withScenario(configuration, name, {
+  const scenario = {
     kept: { failure: report.check, 'trace-version': TRACE_VERSION },
-    ...keysOf(options, dirname(configuration.file)),
+    ...keysOf(options, dirname(file)),
     require: await neededSituations(options, report.check),
-  });
-  saveEditedFile(kept.file, edited);
-  return kept;
+  };
+  return addScenario(file, freeName(failureName(report), file), scenario);
 }
 
 /** @param where the servers on which the finding was reduced */
 export function keepFinding(
   finding: ContractFinding & { readonly scenario: Scenario },
   where: ServerOptions,
-  config?: string | false,
+  file: string,
 ): KeptScenario {
-  const configuration = readConfiguration(config);
-  const folder = dirname(configuration.file);
-  const name = freeName(finding.name, configuration);
-  const script = findingFileOf(name, configuration);
+  const folder = dirname(file);
+  const name = freeName(finding.name, file);
+  const script = findingFileOf(name, file);
   const target = targetOf(where);
   const settings = MEMORY_SETTINGS.flatMap((setting) => {
     const value = where.memory?.[setting];
     if (value === undefined || refusalByCase('memory', setting, undefined)) return [];
     return [[SETTINGS[setting].key[1], printed(setting, value)]];
   });
-  const { edited, ...kept } = withScenario(configuration, name, {
+  const scenario = {
     kept: { failure: checkOf(finding.rule) },
     case: 'memory',
     // A script may change the settings of its server, so it runs only on one that Wavetank starts.
@@ -105,17 +97,30 @@ export function keepFinding(
     'run-time': FINDING_RUN_TIME,
     nemesis: 'none',
     memory: { ...Object.fromEntries(settings), scripts: from(folder, script) },
-  });
+  };
+  // A configuration that has no place for the scenario must not leave a script behind.
+  withScenario(readConfiguration(file), name, scenario);
   saveNewFile(script, writeKeptFinding(finding));
-  saveEditedFile(kept.file, edited);
-  return { ...kept, script };
+  return { ...addScenario(file, name, scenario), script };
 }
 
-function readConfiguration(config: string | false | undefined): Configuration {
-  const file = configFileOf(config) || DEFAULT_CONFIG;
-  if (!isThere(file)) return { file, saved: new Uint8Array(), before: { settings: {} } };
-  const before = parseConfig(file, readText('--config', file));
-  return { file, saved: readBytes('--config', file, FILE_LIMITS.settings), before };
+/** Begins again if the user has saved the file meanwhile. */
+function addScenario(file: string, name: string, scenario: object): KeptScenario {
+  for (;;) {
+    const configuration = readConfiguration(file);
+    const { edited, ...kept } = withScenario(configuration, name, scenario);
+    if (saveEditedFile(file, configuration.saved, edited)) return kept;
+  }
+}
+
+function readConfiguration(file: string): Configuration {
+  if (!isThere(file)) return { file, saved: undefined, before: { settings: {} } };
+  const saved = readBytes('--keep', file, FILE_LIMITS.settings);
+  return { file, saved, before: settingsIn(file, saved) };
+}
+
+function settingsIn(file: string, bytes: Uint8Array): FileSettings {
+  return parseConfig(file, normalized(decodeAtMost('--keep', file, bytes, FILE_LIMITS.settings)));
 }
 
 function withScenario(
@@ -127,23 +132,26 @@ function withScenario(
   const usual = before.scenarios === undefined && {
     [USUAL]: { ...(before.case === undefined && { case: ALL_CASES }), runs: USUAL_SEEDS },
   };
-  const edited = withScenarios(file, saved, toYaml({ [name]: scenario, ...usual }));
+  const edited = withScenarios(
+    file,
+    saved ?? new Uint8Array(),
+    toYaml({ [name]: scenario, ...usual }),
+  );
   assertReadable(file, edited, name);
   return { file, name, edited, ...(usual && { usual: USUAL }) };
 }
 
-function findingFileOf(name: string, { file }: Configuration): string {
+function findingFileOf(name: string, file: string): string {
   return join(dirname(file), FINDINGS_FOLDER, name + FINDING_SUFFIX);
 }
 
-function freeName(failure: string, configuration: Configuration): string {
+function freeName(failure: string, file: string): string {
   const stem = failure
     .replaceAll(/[^\p{L}\d._-]+/gu, '-')
     .slice(0, NAME_LENGTH)
     .replace(/-$/, '');
-  const taken = new Set(configuration.before.scenarios?.map(({ name }) => name));
-  const isTaken = (name: string): boolean =>
-    taken.has(name) || isThere(findingFileOf(name, configuration));
+  const taken = new Set(readConfiguration(file).before.scenarios?.map(({ name }) => name));
+  const isTaken = (name: string): boolean => taken.has(name) || isThere(findingFileOf(name, file));
   let name = stem;
   for (let number = 2; isTaken(name); number++) name = `${stem}-${number}`;
   return name;
@@ -188,8 +196,7 @@ function toYaml(scenarios: object): string {
 
 /** The user's file is changed only if the result is a configuration with the new scenario. */
 function assertReadable(file: string, edited: Uint8Array, name: string): void {
-  const text = decodeAtMost('--keep', file, edited, FILE_LIMITS.settings);
-  const { scenarios } = parseConfig(file, normalized(text));
+  const { scenarios } = settingsIn(file, edited);
   if (scenarios?.some((one) => one.name === name && one.kept)) return;
   throw new UsageError(`--keep: found no place for a scenario in ${file}: add "scenarios:" to it`);
 }

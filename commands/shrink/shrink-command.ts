@@ -12,7 +12,7 @@ import { commandLines, sections } from '../../reports/text/layout.ts';
 import { rowLines } from '../../reports/text/row-lines.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
-import { DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
+import { configFileOf, configFileToAddTo } from '../../runner/request/config-file.ts';
 import { parseFlag, parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
@@ -44,6 +44,8 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
   const jobs = parseJobs(flags) ?? availableParallelism();
   const failure = parseFlag('failure', FAILURE_NUMBER, flags.failure);
+  // A refusal should come before the search. The file is chosen again afterwards.
+  if (flags.keep) configFileToAddTo(flags.config);
   const saved = await savedFindings(run, flags);
   if (saved && failure !== undefined)
     throw new UsageError("--failure is for simulated runs: name the finding's folder instead");
@@ -77,7 +79,9 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs ?? 0)}`);
     return EXIT.unknown;
   }
-  const kept = flags.keep && (await (await import('./keep.ts')).keepRun(report, flags.config));
+  const kept =
+    flags.keep &&
+    (await (await import('./keep.ts')).keepRun(report, configFileToAddTo(flags.config)));
   printResult(flags, report, (look) => renderShrinkText(report, look) + keptText(kept, look));
   return EXIT.valid;
 }
@@ -94,7 +98,7 @@ async function keeperOf(
   }
   const { keepFinding } = await import('./keep.ts');
   return (finding) => {
-    const kept = keepFinding(finding, where, flags.config);
+    const kept = keepFinding(finding, where, configFileToAddTo(flags.config));
     return (look) => keptText(kept, look);
   };
 }
@@ -102,7 +106,7 @@ async function keeperOf(
 function keptText(kept: KeptScenario | undefined, look: TextOptions): string {
   if (kept === undefined) return '';
   const { file, name, usual, script } = kept;
-  const config = file === DEFAULT_CONFIG ? undefined : file;
+  const config = file === configFileOf() ? undefined : file;
   const command = formatCommand('run', [], { config, scenario: name });
   return sections([
     usual !== undefined && fitted(look, `the new scenario ${usual} runs what a soak ran before`),

@@ -10,7 +10,7 @@ import type { HistoryExcerpt } from '../../reports/model/history-excerpt.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { isForeign } from '../store/claim/own-files.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
-import { writeFindings } from '../store/finding-files.ts';
+import { recogniseFindings, writeFindings } from '../store/finding-files.ts';
 import { historyFormatOf } from '../store/history-files.ts';
 import { historyLines } from '../store/history-lines.ts';
 import { parseOp } from '../store/read/history.ts';
@@ -28,6 +28,7 @@ import { filesOf } from './run-files.ts';
 export function render(folder: RunFolder, given: RunReport): RunReport {
   const { warnings: _earlier, ...summary } = given.summary;
   const report = { ...given, summary };
+  recogniseFindings(folder.path);
   folder.writeReport(report);
   const scripts = report.checks.flatMap(
     (check) => (check.evidence?.script ?? check.knownDefectScript)?.join('\n') ?? [],
@@ -102,7 +103,7 @@ function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
   return (
     found && {
       ...found,
-      ...shrunkPaths(path, found.replayed),
+      ...shrunkPaths(path, found),
       words: contributionRows(found.contributions),
     }
   );

@@ -7,7 +7,7 @@ import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { harmsData } from '../../rules/harm.ts';
 import { replaceFile } from '../store/claim/own-files.ts';
 import { writeExpectedFindings } from '../store/expected-findings-file.ts';
-import { writeFindings } from '../store/finding-files.ts';
+import { recogniseFindings, writeFindings } from '../store/finding-files.ts';
 import { readAnyReport, SWEEP } from '../store/read/report.ts';
 import { FILES, foldersIn } from '../store/run-folder.ts';
 
@@ -32,6 +32,7 @@ export function readSweep(folder: string): QuotaReport | undefined {
 /** Writes the report, its page and its findings. Throws a `StoreError`. */
 export function writeSweep(folder: string, report: QuotaReport): QuotaReport {
   const saved = locatedIn(folder, report);
+  recogniseFindings(folder);
   replaceFile(join(folder, FILES.report), `${JSON.stringify(SWEEP.stamp(saved), null, 2)}\n`);
   // Of two targets with the same signature, the first keeps the folder.
   for (const { findings = [], origin } of saved.targets.toReversed()) {

@@ -1,9 +1,11 @@
 /** Finds the configuration file of the working directory, and the files that only resemble it. */
 
 import { readdirSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import { distance } from 'fastest-levenshtein';
 import { formatFlags } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { isThere } from '../settings/read-text.ts';
 
 /** The name that `init` writes. */
@@ -25,6 +27,24 @@ const MAX_TYPOS = 2;
  */
 export function configFileOf(config?: string | false): string | false {
   return config ?? CONFIG_NAMES.find(isThere) ?? false;
+}
+
+/**
+ * The file to which `--keep` adds: the one that later commands read, also after `--no-config`.
+ * Throws a `UsageError` rather than begin a second configuration inside a project.
+ */
+export function configFileToAddTo(config?: string | false): string {
+  const file = configFileOf(config || undefined);
+  if (file !== false) return file;
+  for (let folder = resolve(); folder !== dirname(folder); folder = dirname(folder)) {
+    const above = CONFIG_NAMES.map((name) => join(dirname(folder), name)).find(isThere);
+    if (above === undefined) continue;
+    const flag = formatFlags({ config: relative('', above) });
+    throw new UsageError(
+      `--keep: the configuration is in a parent folder: add ${flag}, or create ${DEFAULT_CONFIG} here`,
+    );
+  }
+  return DEFAULT_CONFIG;
 }
 
 /** A warning for each file that looks like the configuration file and is not read. */

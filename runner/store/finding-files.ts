@@ -1,11 +1,13 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { ifPossible } from '../../base/if-possible.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { folderNameOf } from '../../checker/contract/signature.ts';
 import { textsOf } from '../../reports/bug-report/finding-texts.ts';
 import { PROGRAM_FILE } from '../../reports/bug-report/repro-commands.ts';
 import type { FindingOrigin } from '../../reports/model/finding-origin.ts';
-import { removeOwn, replaceFile } from './claim/own-files.ts';
+import { recordContent, removeOwn, replaceFile } from './claim/own-files.ts';
+import { readAnyReport } from './read/report.ts';
 import { FILES } from './run-folder.ts';
 import { StoreError } from './store-error.ts';
 
@@ -16,14 +18,46 @@ export function writeFindings(
   origin: FindingOrigin,
 ): void {
   for (const finding of findings) {
-    // The name comes from a saved report, which may have been edited.
-    const path = join(folder, FILES.findings, folderNameOf(finding.name));
+    const path = folderOf(folder, finding);
     StoreError.guard(path, () => mkdirSync(path, { recursive: true }));
-    const { script, issue, program } = textsOf(finding, origin);
-    replaceFile(join(path, 'repro.sql'), script);
-    if (issue !== undefined) replaceFile(join(path, 'issue.md'), issue);
-    const programPath = join(path, PROGRAM_FILE);
-    if (program !== undefined) replaceFile(programPath, program);
-    else removeOwn(programPath);
+    for (const [name, text] of filesOf(finding, origin)) {
+      if (text === undefined) removeOwn(join(path, name));
+      else replaceFile(join(path, name), text);
+    }
   }
+}
+
+/**
+ * Up to 0.11.0 no checksums were recorded, but a file that says what the saved report says has no
+ * edits. Call this before that report is replaced or deleted.
+ */
+export function recogniseFindings(folder: string): void {
+  if (!existsSync(join(folder, FILES.findings))) return;
+  // After a damaged report or a full disk, the files merely count as edited.
+  ifPossible(() => {
+    const { kind, report } = readAnyReport(join(folder, FILES.report));
+    const lists: readonly SavedList[] =
+      kind === 'sweep' ? report.targets : kind === 'run' ? [report.contract ?? {}] : [];
+    for (const { findings = [], origin } of lists) {
+      for (const finding of findings) {
+        for (const [name, text] of origin ? filesOf(finding, origin) : [])
+          if (text !== undefined) recordContent(join(folderOf(folder, finding), name), text);
+      }
+    }
+  });
+}
+
+interface SavedList {
+  readonly findings?: readonly ContractFinding[];
+  readonly origin?: FindingOrigin;
+}
+
+/** The name comes from a saved report, which may have been edited. */
+function folderOf(folder: string, { name }: ContractFinding): string {
+  return join(folder, FILES.findings, folderNameOf(name));
+}
+
+function filesOf(finding: ContractFinding, origin: FindingOrigin): [string, string | undefined][] {
+  const { script, issue, program } = textsOf(finding, origin);
+  return Object.entries({ 'repro.sql': script, 'issue.md': issue, [PROGRAM_FILE]: program });
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, win32 } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
@@ -35,22 +35,29 @@ export function writeShrunkRun(
   options: RunOptions & { plan: FaultPlan },
 ): ShrunkPaths {
   const folder = resolve(runDir, SHRUNK);
-  const paths = shrunkPaths(runDir);
   StoreError.guard(folder, () => makeFolder(folder));
-  replaceFile(paths.plan, writePlan(options.plan));
-  replaceFile(paths.config, writeConfig(portable(options)));
-  return paths;
+  const write = (name: string, text: string) => replaceFile(join(runDir, SHRUNK, name), text);
+  return shrunkPaths(runDir, {
+    plan: write(SHRUNK_FILES.plan, writePlan(options.plan)),
+    config: write(SHRUNK_FILES.config, writeConfig(portable(options))),
+  });
 }
 
 /** Whether a configuration file is that of a shrunk run. */
 export function isShrunkConfig(file: string): boolean {
-  return resolve(file).endsWith(join(sep, SHRUNK, SHRUNK_FILES.config));
+  const name = basename(file).replaceAll('.new', '');
+  return basename(dirname(resolve(file))) === SHRUNK && name === SHRUNK_FILES.config;
 }
 
 /** The paths from here, which differ from the saved ones if the run was moved. */
-export function shrunkPaths(runDir: string, replayed?: ShrinkReport['replayed']): ShrunkPaths {
-  const plan = portablePath(join(runDir, SHRUNK, SHRUNK_FILES.plan));
-  const config = portablePath(join(runDir, SHRUNK, SHRUNK_FILES.config));
+export function shrunkPaths(
+  runDir: string,
+  saved: Pick<ShrinkReport, 'plan' | 'config' | 'replayed'>,
+): ShrunkPaths {
+  // The run may have been saved on Windows.
+  const here = (path: string): string => portablePath(join(runDir, SHRUNK, win32.basename(path)));
+  const [plan, config] = [here(saved.plan), here(saved.config)];
+  const { replayed } = saved;
   const command =
     replayed === undefined
       ? formatCommand('run', [], { config, plan })

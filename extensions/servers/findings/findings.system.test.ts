@@ -1,7 +1,8 @@
 /** Findings from a sweep to `replay`, with served clusters as a faulty and a fixed server. */
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { FILE_LIST } from '../../../runner/store/claim/file-list.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { quotaCommand, SORT } from '../testing/quota-command.ts';
 
@@ -54,6 +55,24 @@ test('shrink replaces the script with a smaller one, and states its rate', async
   expect(read(`findings/${NAME}/repro.sql`)).not.toContain('spare');
   expect(read(`findings/${NAME}/issue.md`)).toMatch(/20 of 20 repetitions.*simulated /s);
 });
+
+test.each([
+  ['with checksums', /^$/],
+  ['of 0.11.0', /^sha256.*\n/gm],
+])(
+  'shrink keeps an edited bug report, and replaces the other files of a list %s',
+  async (_, lost) => {
+    const { saved, read } = await faultySweep(`CREATE TABLE spare (a INT); ${TABLE} ${SORT}`);
+    writeFileSync(join(saved, FILE_LIST), read(FILE_LIST).replace(lost, ''));
+    const mine = `${read(`findings/${NAME}/issue.md`)}My analysis\n`;
+    writeFileSync(join(saved, 'findings', NAME, 'issue.md'), mine);
+    const { stderr } = await wavetankIn(folder, 'shrink', saved, '--yes');
+    expect(stderr.match(/kept .*/g)).toEqual([expect.stringContaining('issue.new.md')]);
+    expect(read(`findings/${NAME}/issue.md`)).toBe(mine);
+    expect(read(`findings/${NAME}/issue.new.md`)).toContain('20 of 20 repetitions');
+    expect(read(`findings/${NAME}/repro.sql`)).not.toContain('spare');
+  },
+);
 
 test('--expect-fixed exits with 0 only if a script that is known to fail has passed', async () => {
   const { saved } = await faultySweep(TABLE + SORT);

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { PROGRAM_NAME, quoted, SHELL_WORD, unquoted } from '../../../base/format-command.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../../reports/html/template.ts';
-import { isForeign, replaceFile } from '../../store/claim/own-files.ts';
+import { isEdited, isForeign, replaceFile } from '../../store/claim/own-files.ts';
 import type { RunRecord } from '../../store/read/record.ts';
 import { FILES, RunFolder } from '../../store/run-folder.ts';
 import { readShrinkReport, writeShrinkReport } from '../../store/shrunk-files.ts';
@@ -27,7 +27,7 @@ export function relocateRun(path: string, sources: Renames): void {
   const renames = new Map([...sources, ...formerPaths(folder).map((old) => [old, path] as const)]);
   const rewrite = (name: string, change: (text: string) => string): void => {
     const file = folder.file(name);
-    if (!existsSync(file) || isForeign(file)) return;
+    if (!existsSync(file) || isForeign(file) || isEdited(file)) return;
     const text = readFileSync(file, 'utf8');
     // A damaged file keeps its paths.
     const changed = ifPossible(() => change(text)) ?? text;
@@ -51,8 +51,7 @@ export function relocateRun(path: string, sources: Renames): void {
   if (shrunk !== undefined) {
     const moved = renamePaths(shrunk, renames);
     writeShrinkReport(moved);
-    const config = existsSync(moved.config) ? readFileSync(moved.config, 'utf8') : undefined;
-    if (config !== undefined) replaceFile(moved.config, replacePaths(config, sources));
+    rewrite(relative(path, moved.config), (config) => replacePaths(config, sources));
   }
 }
 

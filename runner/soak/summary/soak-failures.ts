@@ -221,7 +221,7 @@ function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
   const shrunk = ifPossible(() => readShrinkReport(runDir));
   if (shrunk === undefined || shrunk.failure !== undefined) return {};
   const { after, contributions, noReturn, ending } = shrunk;
-  const { command } = shrunkPaths(runDir, shrunk.replayed);
+  const { command } = shrunkPaths(runDir, shrunk);
   return {
     smallest: {
       after,

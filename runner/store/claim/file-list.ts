@@ -1,6 +1,7 @@
 /**
  * The list of the files that Wavetank has written in a folder. Several processes may share a
- * folder, so lines are only appended, and the last line of a name counts.
+ * folder, so lines are only appended: `wrote <name>`, `deleted <name>`, and for each version of a
+ * file that a person may edit, `sha256:<checksum> <name>`.
  */
 import { appendFileSync, lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,20 +15,24 @@ export const NOT_OURS = 'Wavetank did not make it: move it, or name another fold
 
 export const LIST_HEADER =
   '# Wavetank replaces and deletes only the files that it has written here.';
-const ENTRY = /^(wrote|deleted) (.+)$/gm;
+const ENTRY = /^(wrote|deleted|sha256:([\da-f]{64})) (.+)$/gm;
 
-export type Change = 'wrote' | 'deleted';
+export type Change = 'wrote' | 'deleted' | `sha256:${string}`;
 
-/** The names are relative to the folder, with `/` as separator. Undefined if it has no list. */
-export function readFileList(folder: string): Set<string> | undefined {
+/** The checksums of each file by its name, which is relative to the folder and separated by `/`. */
+export type FileList = Map<string, Set<string>>;
+
+/** Undefined if the folder has no list. */
+export function readFileList(folder: string): FileList | undefined {
   const text = textOfList(folder);
   if (!text) return undefined;
-  const names = new Set<string>();
-  for (const [, change, name = ''] of text.matchAll(ENTRY)) {
-    if (change === 'wrote') names.add(name);
-    else names.delete(name);
+  const files: FileList = new Map();
+  for (const [, change, checksum, name = ''] of text.matchAll(ENTRY)) {
+    if (checksum !== undefined) files.get(name)?.add(checksum);
+    else if (change === 'deleted') files.delete(name);
+    else if (!files.has(name)) files.set(name, new Set());
   }
-  return names;
+  return files;
 }
 
 /** Starts the list if the folder has none. Throws a `StoreError` if its name is the user's. */

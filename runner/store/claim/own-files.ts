@@ -1,6 +1,7 @@
 /**
  * Wavetank changes only what it has made. No other file of the product replaces, moves or deletes
- * anything, and each function here refuses a path that `ownership.ts` has not recorded.
+ * anything, and each function here refuses a path that `ownership.ts` has not recorded. A file that
+ * someone has edited since is neither replaced nor deleted.
  *
  * All of them throw a `StoreError`.
  */
@@ -18,7 +19,9 @@ import { dirname, join, relative } from 'node:path';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { AppendFile } from '../append-file.ts';
 import { StoreError } from '../store-error.ts';
+import { checksumOf, isEditable, newVersionOf } from './edits.ts';
 import { FILE_LIST, NOT_OURS, readFileList } from './file-list.ts';
+import { sayKept } from './kept-notice.ts';
 import { below, Ownership, withoutLinks } from './ownership.ts';
 import { renameOver } from './rename-over.ts';
 import { isTemporary } from './temporary-folders.ts';
@@ -38,6 +41,17 @@ export function isTaken(path: string): boolean {
 export function isForeign(path: string): boolean {
   // Another process of ours may delete the file between the first two questions.
   return isTaken(path) && !new Ownership().isOwn(path) && isTaken(path);
+}
+
+/** Whether someone else has changed a file of Wavetank's. */
+export function isEdited(path: string): boolean {
+  return new Ownership().isEdited(path);
+}
+
+/** Records a content as one that Wavetank has written, or is about to write, to a listed file. */
+export function recordContent(path: string, content: string | Uint8Array): void {
+  if (!isEditable(path)) return;
+  StoreError.guard(path, () => new Ownership().recordChecksum(path, checksumOf(content)));
 }
 
 /** Throws unless the path is free or Wavetank's own. */
@@ -78,6 +92,7 @@ export class NewPath {
 export function createOwn(path: string, content: string | Uint8Array): boolean {
   if (isTaken(path)) return false;
   record([path]);
+  recordContent(path, content);
   return createFile(path, content);
 }
 
@@ -95,10 +110,35 @@ export function createFile(path: string, content: string | Uint8Array): boolean 
 
 /**
  * Writes a file atomically: even on a full disk, or with several writers, it has either the old
- * text or one new text.
+ * text or one new text. If the file was edited, the text goes into one beside it. Returns the path
+ * that has the text.
  */
-export function replaceFile(path: string, content: FileContent): void {
+export function replaceFile(path: string, content: FileContent): string {
   reserve(path);
+  if (!isEditable(path)) {
+    writeAtomically(path, content);
+    return path;
+  }
+  const text = typeof content === 'string' ? content : [...content].join('');
+  let target = path;
+  while (mustStay(target, text)) target = newVersionOf(target);
+  reserve(target);
+  recordContent(target, text);
+  writeAtomically(target, text);
+  // An earlier new version is now out of date.
+  if (isTaken(newVersionOf(target))) removeOwn(newVersionOf(target));
+  if (target !== path) sayKept(path, target);
+  return target;
+}
+
+function mustStay(path: string, text: string): boolean {
+  if (!isEdited(path)) return isForeign(path);
+  // The file may already have this text, or the user may later move the new version over it.
+  recordContent(path, text);
+  return isEdited(path);
+}
+
+function writeAtomically(path: string, content: FileContent): void {
   const draft = `${path}.${randomUUID()}.new`;
   StoreError.guard(path, () => {
     try {
@@ -139,7 +179,7 @@ export function truncateOwn(path: string, bytes: number): void {
 
 /**
  * Deletes a file of Wavetank's, or its files in a folder, and the folders that are then empty.
- * Anything else stays, also another result inside that folder.
+ * Anything else stays, also an edited file, and another result inside that folder.
  */
 export function removeOwn(path: string): void {
   const real = withoutLinks(path);
@@ -149,7 +189,11 @@ export function removeOwn(path: string): void {
     return;
   }
   const ownership = new Ownership();
-  const files = ownership.isOwn(path) ? [path] : ownership.filesIn(path);
+  if (isEditable(path) && isTaken(newVersionOf(path))) removeOwn(newVersionOf(path));
+  const own = ownership.isOwn(path) ? [path] : ownership.filesIn(path);
+  const edited = own.filter((file) => ownership.isEdited(file));
+  for (const file of edited) sayKept(file);
+  const files = own.filter((file) => !edited.includes(file));
   for (const file of files) StoreError.guard(file, () => rmSync(file, { force: true }));
   // The user may take the names from now on. A full disk must not fail the deletion.
   ifPossible(() => ownership.record('deleted', files));
@@ -160,7 +204,7 @@ export function removeOwn(path: string): void {
 /** A list may still name a file that a kill has prevented, or that the user has deleted. */
 function removeListIfUnused(folder: string): void {
   const names = readFileList(folder);
-  if (names === undefined || [...names].some((name) => isTaken(join(folder, name)))) return;
+  if (names === undefined || [...names.keys()].some((name) => isTaken(join(folder, name)))) return;
   ifPossible(() => rmSync(join(folder, FILE_LIST)));
 }
 
@@ -189,14 +233,16 @@ export function moveOwn(from: string, to: string): boolean {
 
 /**
  * Copies a folder, except for the files that already exist at the destination. The copy of a file
- * is Wavetank's only if the original is.
+ * is Wavetank's only if the original is, and counts as edited if the original does.
  */
 export function copyFolder(from: string, to: string): void {
   const ownership = new Ownership();
-  const copies = below(from)
-    .files.filter((file) => ownership.isOwn(file))
-    .map((file) => join(to, relative(from, file)))
-    .filter((copy) => !isTaken(copy));
+  const copyOf = (file: string): string => join(to, relative(from, file));
+  const files = below(from).files.filter((file) => ownership.isOwn(file) && !isTaken(copyOf(file)));
   StoreError.guard(to, () => cpSync(from, to, { recursive: true, force: false }));
-  record(copies);
+  record(files.map(copyOf));
+  for (const file of files) {
+    for (const checksum of ownership.checksumsOf(file) ?? [])
+      StoreError.guard(to, () => new Ownership().recordChecksum(copyOf(file), checksum));
+  }
 }

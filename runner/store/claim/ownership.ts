@@ -7,7 +7,8 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { cached } from '../../../base/cached.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
-import { addToFileList, type Change, readFileList } from './file-list.ts';
+import { hasEdits, isEditable } from './edits.ts';
+import { addToFileList, type Change, type FileList, readFileList } from './file-list.ts';
 import { isIndexPage, startOf } from './file-start.ts';
 import { olderFilesIn } from './older-results.ts';
 import { isTemporary } from './temporary-folders.ts';
@@ -32,16 +33,16 @@ interface Entry {
 }
 
 interface List {
-  readonly names: Set<string>;
+  readonly names: FileList;
   /** False while the names are those of an older result. */
-  isSaved: boolean;
+  readonly isSaved: boolean;
 }
 
 /** Reads each list once. Other processes add to the lists, so use one instance for one operation. */
 export class Ownership {
   private readonly lists = new Map<string, List>();
 
-  /** Whether Wavetank may replace or delete what is at this path. */
+  /** Whether Wavetank has made what is at this path. */
   isOwn(path: string): boolean {
     const real = withoutLinks(path);
     if (real === undefined) return false;
@@ -53,6 +54,27 @@ export class Ownership {
     // The results folder is shared with the user, who may have saved a page over the index.
     if (name === 'index.html' && !isIndexPage(real)) return false;
     return this.listOf(folder).names.has(name.replace(DRAFT, ''));
+  }
+
+  /** Whether someone else has changed a file of Wavetank's, which must then stay as it is. */
+  isEdited(path: string): boolean {
+    const checksums = this.checksumsOf(path);
+    return checksums !== undefined && this.isOwn(path) && hasEdits(path, checksums);
+  }
+
+  /** Undefined unless the file is listed, and is one that a person may edit. */
+  checksumsOf(path: string): ReadonlySet<string> | undefined {
+    const real = isEditable(path) ? withoutLinks(path) : undefined;
+    if (real === undefined || isTemporary(real)) return undefined;
+    const { folder, name } = this.entryOf(real);
+    return isEditable(name) ? this.listOf(folder).names.get(name) : undefined;
+  }
+
+  /** Records a content of a listed file as Wavetank's. */
+  recordChecksum(path: string, checksum: string): void {
+    if (this.checksumsOf(path)?.has(checksum) !== false) return;
+    const { folder, name } = this.entryOf(withoutLinks(path) ?? path);
+    this.append(folder, `sha256:${checksum}`, [name]);
   }
 
   /** Wavetank's files in the folder of a result, or in one of its parts, with the records last. */
@@ -67,20 +89,27 @@ export class Ownership {
   }
 
   /** Records a change of files whose folders exist. */
-  record(change: Change, paths: readonly string[]): void {
+  record(change: 'wrote' | 'deleted', paths: readonly string[]): void {
     const entries = paths
       .flatMap((path) => withoutLinks(path) ?? [])
       .filter((real) => !isTemporary(real))
       .map((real) => this.entryOf(real))
       .filter(({ folder, name }) => this.listOf(folder).names.has(name) !== (change === 'wrote'));
     for (const [folder, changed] of groupBy(entries, (entry) => entry.folder)) {
-      const list = this.listOf(folder);
-      if (!list.isSaved && list.names.size > 0) addToFileList(folder, 'wrote', [...list.names]);
-      list.isSaved = true;
-      const names = changed.map(({ name }) => name);
-      addToFileList(folder, change, names);
-      for (const name of names) list.names[change === 'wrote' ? 'add' : 'delete'](name);
+      this.append(
+        folder,
+        change,
+        changed.map(({ name }) => name),
+      );
     }
+  }
+
+  private append(folder: string, change: Change, names: readonly string[]): void {
+    const list = this.listOf(folder);
+    if (!list.isSaved && list.names.size > 0)
+      addToFileList(folder, 'wrote', [...list.names.keys()]);
+    addToFileList(folder, change, names);
+    this.lists.delete(folder);
   }
 
   private entryOf(real: string): Entry {
@@ -96,7 +125,8 @@ export class Ownership {
   private listOf(folder: string): List {
     return cached(this.lists, folder, () => {
       const saved = readFileList(folder);
-      return { names: saved ?? new Set(olderFilesIn(folder)), isSaved: saved !== undefined };
+      const names = saved ?? new Map(olderFilesIn(folder).map((name) => [name, new Set<string>()]));
+      return { names, isSaved: saved !== undefined };
     });
   }
 }
