@@ -85,7 +85,9 @@ export function withVerbose(command: Command): Command {
   return command.option('--verbose', 'also print the statistics and the evidence');
 }
 
-export function jobsOption(usual: number | string = 'one per core'): Option {
+export function jobsOption(
+  usual: number | string = 'one per core, as far as memory allows',
+): Option {
   return new Option('--jobs <n>', `number of worker processes (default: ${usual})`);
 }
 

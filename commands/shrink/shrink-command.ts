@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
@@ -15,6 +14,7 @@ import { contributionRows } from '../../runner/report/contribution-row.ts';
 import { configFileOf, configFileToAddTo } from '../../runner/request/config-file.ts';
 import { parseFlag, parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
+import { fittingJobs } from '../../runner/run/resources.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import type { Scalar } from '../../runner/settings/scalar.ts';
@@ -42,7 +42,7 @@ const FAILURE_NUMBER: Scalar<number> = {
 /** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
 export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags): Promise<number> {
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
-  const jobs = parseJobs(flags) ?? availableParallelism();
+  const jobs = parseJobs(flags) ?? fittingJobs();
   const failure = parseFlag('failure', FAILURE_NUMBER, flags.failure);
   // A refusal should come before the search. The file is chosen again afterwards.
   if (flags.keep) configFileToAddTo(flags.config);

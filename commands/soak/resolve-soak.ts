@@ -8,12 +8,15 @@ import {
   wallMs,
 } from '../../runner/request/parse-flags.ts';
 import { folderAt, outOf } from '../../runner/request/resolve.ts';
+import { rejectTooManyJobs } from '../../runner/run/resources.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { MAX_UNKNOWN } from '../../runner/settings/scalar.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
+import { tableBytesOf } from '../../runner/soak/execution/batches.ts';
 import { fromProject } from '../../runner/soak/folder/plan-files.ts';
 import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
+import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import {
   rangesOf,
   SEED_RANGE,
@@ -107,6 +110,7 @@ async function fromFlags(
   const drawn = unfinished && rangesOf(unfinished.record.seeds)?.[0]?.[0];
   const first = drawn ?? BigInt(firstNewSeed(shard !== undefined));
   const { plan: absolute, seeds, out } = await planSoak(caseName, flags, say, first);
+  assertRoomForJobs(absolute, flags);
   const plan = fromProject(absolute, process.cwd());
   if (earlier !== undefined) {
     assertSamePlan(earlier, plan);
@@ -150,5 +154,11 @@ async function resumed(
   for (const name of new Set(plansOf(plan).flatMap(({ swarm }) => swarm.nemeses)))
     oneNamed('nemesis', name, NEMESIS_NAMES);
   await assertSameSubject(folder);
+  assertRoomForJobs(folder.plan, flags);
   return { folder, out: out ?? folder.store() ?? DEFAULTS.out };
+}
+
+/** A run cannot end early while it loads its table. */
+function assertRoomForJobs(plan: SoakPlan, flags: SoakFlags): void {
+  rejectTooManyJobs(parseJobs(flags), Math.max(...plansOf(plan).map(tableBytesOf)));
 }

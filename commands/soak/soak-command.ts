@@ -1,9 +1,9 @@
-import { availableParallelism } from 'node:os';
 import { formatCommand } from '../../base/format-command.ts';
 import { ALL_CASES } from '../../cases/index.ts';
 import { loadExtension } from '../../extensions.ts';
 import { describeScenarios } from '../../reports/wording/scenario-rows.ts';
 import { describeCost } from '../../runner/run/ledger-size.ts';
+import { fittingJobs } from '../../runner/run/resources.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { targetOf } from '../../runner/settings/target.ts';
@@ -67,7 +67,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   const report = await examineFailures(
     { ended, report: judged },
     {
-      jobs: planned.jobs ?? availableParallelism(),
+      jobs: planned.jobs ?? fittingJobs(),
       shrinks: flags.shrink !== false && end.ending !== 'failed',
       isQuiet: flags.quiet,
       say: (text) => progress.say(text),

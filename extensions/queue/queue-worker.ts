@@ -1,8 +1,8 @@
-import { availableParallelism } from 'node:os';
 import { Interrupt } from '../../commands/shared/interrupt.ts';
 import { sayFor } from '../../commands/shared/output.ts';
 import type { WorkerFlags } from '../../commands/worker/worker-options.ts';
 import { parseJobs } from '../../runner/request/parse-flags.ts';
+import { fittingJobs } from '../../runner/run/resources.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { serveQueue } from './serve-queue.ts';
@@ -12,7 +12,7 @@ const EXIT_DELAY_MS = 500;
 
 /** `wavetank worker --queue`: runs the seeds of a queue until it is interrupted. */
 export async function takeFrom(url: string, flags: WorkerFlags): Promise<number> {
-  const jobs = parseJobs(flags) ?? availableParallelism();
+  const jobs = parseJobs(flags) ?? fittingJobs();
   const say = sayFor(flags);
   const stop = new AbortController();
   const interrupt = new Interrupt(() => {

@@ -1,4 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { rejectTooManyJobs } from '../run/resources.ts';
 import {
   durationOf,
   expectedFor,
@@ -29,7 +30,9 @@ export function wallMs(flag: string, text: string | undefined, leastMs = 1): num
 }
 
 export function parseJobs({ jobs }: Texts<'jobs'>): number | undefined {
-  return parseFlag('jobs', wholeNumber(1, 1024), jobs);
+  const count = parseFlag('jobs', wholeNumber(1, 1024), jobs);
+  rejectTooManyJobs(count);
+  return count;
 }
 
 /** Flags as commander provides them: strings by camel-cased name. */

@@ -30,17 +30,25 @@ export function describeCost(options: RunOptions): string | undefined {
   return `${rows}${model}; loading and checking them takes about ${time} and ${memory}`;
 }
 
+/** The memory for the table that the user has sized; 0 for any other. */
+export function tableBytes(options: RunOptions): number {
+  const { ledgerAgeUs, rows, accounts } = options.caseOverrides;
+  if (!capabilitiesOf(options.case).verifiesTransfers || !(ledgerAgeUs || rows || accounts))
+    return 0;
+  return loadedRows(ledgerOptions(options)) * targetOf(options).rowBytes;
+}
+
 /** Throws a `UsageError` for a ledger whose table the run could not hold. */
 export function rejectOversizedLedger(options: RunOptions, freeBytes?: number): void {
-  const { ledgerAgeUs, rows, accounts } = options.caseOverrides;
-  if (!capabilitiesOf(options.case).verifiesTransfers || !(ledgerAgeUs || rows || accounts)) return;
+  const bytes = tableBytes(options);
+  if (bytes === 0) return;
   const loaded = loadedRows(ledgerOptions(options));
   const { rowBytes } = targetOf(options);
   const roomBytes = freeBytes ?? memoryForRun();
-  if (loaded * rowBytes <= roomBytes) return;
+  if (bytes <= roomBytes) return;
   const [setting, advice] = adviceFor(options, Math.floor(roomBytes / rowBytes));
   throw new UsageError(
-    `${setting}: ${count(loaded)} rows need about ${formatSize(loaded * rowBytes)} of memory, ` +
+    `${setting}: ${count(loaded)} rows need about ${formatSize(bytes)} of memory, ` +
       `and a run can use ${formatSize(roomBytes)}: ${advice}`,
   );
 }

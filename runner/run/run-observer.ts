@@ -151,17 +151,21 @@ export class RunObserver implements Observer {
     if (ms - this.limitedMs >= MEASURE_MS) this.limitGarbage(ms);
     if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
       this.measuredMs = ms;
-      const resources = measureResources(this.folder.path, process.memoryUsage.rss());
+      const resources = measureResources(this.folder.path, process.memoryUsage.rss(), this.jobs);
       this.shortage ??= shortageOf(resources, this.history.bytes);
     }
     return this.liveReport?.updateIfDue(state);
+  }
+
+  private get jobs(): number {
+    return this.control.jobs?.() ?? 1;
   }
 
   private limitGarbage(ms: number): void {
     this.limitedMs = ms;
     const resident = process.memoryUsage.rss();
     this.peakBytes = Math.max(this.peakBytes, resident);
-    const share = shareOfJob(systemMemory(resident), resident, this.control.jobs?.() ?? 1);
+    const share = shareOfJob(systemMemory(resident), resident, this.jobs);
     limitGarbage(garbageLimits(this.peakBytes, share));
   }
 

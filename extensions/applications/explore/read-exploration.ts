@@ -1,8 +1,8 @@
-import { availableParallelism } from 'node:os';
 import { UsageError } from '../../../base/usage-error.ts';
 import { readRequest } from '../../../library/read-request.ts';
 import { parseFlag, wallMs } from '../../../runner/request/parse-flags.ts';
 import type { Given } from '../../../runner/run/load-definitions.ts';
+import { fittingJobs } from '../../../runner/run/resources.ts';
 import { type RunOptions, topologyFor } from '../../../runner/settings/options.ts';
 import { wholeNumber } from '../../../runner/settings/scalar.ts';
 import type { ExploreRequest } from './request.ts';
@@ -40,7 +40,7 @@ export async function readExploration(request: ExploreRequest): Promise<Explorat
   if (options.application === undefined) throw new UsageError(NOT_AN_APPLICATION);
   const ms = shrink === false ? 0 : wallMs('shrink', shrink?.toString());
   const count = seeds ?? (seed === undefined ? undefined : 1);
-  const cores = Math.min(availableParallelism(), JOBS_MAX);
+  const cores = Math.min(fittingJobs(), JOBS_MAX);
   const jobCount = parseFlag('jobs', wholeNumber(1, 256), jobs?.toString()) ?? cores;
   return {
     options: typeof plan === 'object' ? await withPlan(options, plan) : options,

@@ -1,12 +1,11 @@
 /** How many servers a memory search gets. Each has one job, and its own embedded storage. */
 
-import { availableParallelism } from 'node:os';
 import { counted } from '../../../base/counted.ts';
 import { formatFlags } from '../../../base/format-command.ts';
 import { formatSize } from '../../../base/size.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
-import { freeMemory } from '../../../runner/run/resources.ts';
+import { freeMemory, usableCores } from '../../../runner/run/resources.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
 import { BYTES } from '../../../runner/settings/scalar.ts';
 import { MEMORY_BOUND_BYTES } from '../observe/contract/own-access.ts';
@@ -34,7 +33,7 @@ export interface SearchJobs {
 export const ONE_JOB: SearchJobs = { count: 1, slowdown: 1 };
 
 function thisMachine(): JobMachine {
-  return { cores: availableParallelism(), freeBytes: freeMemory(process.memoryUsage.rss()) };
+  return { cores: usableCores(), freeBytes: freeMemory(process.memoryUsage.rss()) };
 }
 
 /** Throws a `UsageError` for a value of `--jobs` that the run cannot have. */

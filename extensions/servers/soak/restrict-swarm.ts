@@ -1,10 +1,10 @@
-import { availableParallelism } from 'node:os';
 import { UsageError } from '../../../base/usage-error.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { confirmPressure } from '../../../commands/shared/confirm.ts';
 import type { SoakStart } from '../../../commands/soak/restrict-swarm.ts';
 import { canMix } from '../../../nemesis/mix.ts';
 import type { FaultPlan } from '../../../nemesis/plan/plan.ts';
+import { usableCores } from '../../../runner/run/resources.ts';
 import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
@@ -62,7 +62,7 @@ export async function supportedByServers(
     ...supported,
     product: 'TiDB',
     ...(target.tidbVersion && { version: target.tidbVersion }),
-    cores: availableParallelism(),
+    cores: usableCores(),
     ...(canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
     ...rest,
   };

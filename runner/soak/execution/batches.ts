@@ -1,7 +1,10 @@
 /** The seeds that a session of a soak has to run, with the limits that their target needs. */
 
-import { availableParallelism } from 'node:os';
-import { ALL_CASES } from '../../../cases/index.ts';
+import { ALL_CASES, capabilitiesOf } from '../../../cases/index.ts';
+import { tableBytes } from '../../run/ledger-size.ts';
+import { fittingJobs } from '../../run/resources.ts';
+import { DEFAULT_CASE } from '../../settings/defaults.ts';
+import { resolveOptions } from '../../settings/options.ts';
 import { RUNS_WITH_BASE } from '../../settings/servers-target.ts';
 import { targetOf } from '../../settings/target.ts';
 import type { ResultsLog } from '../folder/results-log.ts';
@@ -97,7 +100,16 @@ function isSimulated({ swarm }: SoakPlan): boolean {
 
 /** Seeds on real servers would interfere with each other. */
 export function defaultJobs(plan: SoakPlan): number {
-  return isSimulated(plan) ? availableParallelism() : 1;
+  return isSimulated(plan) ? fittingJobs(tableBytesOf(plan)) : 1;
+}
+
+/** The memory for the table that the settings give to each ledger of a plan. */
+export function tableBytesOf(plan: SoakPlan): number {
+  const name = plan.case === ALL_CASES ? DEFAULT_CASE : plan.case;
+  const { pins } = plan.swarm;
+  const isSized = (pins.rows ?? pins.ledgerAgeUs ?? pins.accounts) !== undefined;
+  if (!isSized || !capabilitiesOf(name).verifiesTransfers) return 0;
+  return tableBytes(resolveOptions(name, pins, () => '1'));
 }
 
 function batchOf(plan: SoakPlan, seeds: Iterable<string>, given: SeedLimits): Omit<Batch, 'size'> {
