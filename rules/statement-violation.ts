@@ -1,3 +1,4 @@
+import { redactSql } from '../base/sql-text/redact.ts';
 import type { RuleId } from './catalogue/index.ts';
 import type { InvolvedStatement } from './evidence.ts';
 import { type Message, type Part, say } from './message.ts';
@@ -43,6 +44,6 @@ const SQL_SHOWN = 60;
 
 /** The start of a statement after a colon, for the list of checks. */
 export function sqlDetail(sql: string): Part {
-  const line = sql.trim().replace(/\s+/g, ' ');
+  const line = redactSql(sql).replace(/\s+/g, ' ');
   return { detail: say`: ${line.length <= SQL_SHOWN ? line : `${line.slice(0, SQL_SHOWN)}…`}` };
 }

@@ -3,6 +3,7 @@ import { EXECUTION, type ExecutionRecord, isBreaching } from '../../checker/cont
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { linesOfAny } from '../../checker/contract/line-counts.ts';
+import { redactErrors } from '../../checker/contract/redact-errors.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { SCRIPT_COUNTS } from '../../checker/contract/script-counts.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/contract/search-log.ts';
@@ -158,13 +159,14 @@ export class MemorySearch extends CaseClient {
 
   private jobOf(isOver: () => boolean, fromUs: number): ScriptJob {
     const { ctx, server, choices, runner } = this;
-    const { limitUs = Number.POSITIVE_INFINITY } = ctx.scripts ?? {};
+    const { limitUs = Number.POSITIVE_INFINITY, redacts = false } = ctx.scripts ?? {};
     return {
       server,
       choices,
       tables: runner.tables,
       isOver: () => isOver() || ctx.nowUs() >= fromUs + limitUs,
-      report: (record) => void this.report(record, ctx.nowUs()),
+      redacts,
+      report: (record) => void this.report(redacts ? redactErrors(record) : record, ctx.nowUs()),
       count: (value) =>
         this.record({ f: SCRIPT_COUNTS, outcome: 'ok', value, invokedAtUs: ctx.nowUs() }),
       recover: async (hasFailed) => {

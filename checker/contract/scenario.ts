@@ -123,6 +123,19 @@ export function withOnlyQuota(scenario: Scenario): Scenario {
   return rest;
 }
 
+/** The scenario with each of its statements rewritten. */
+export function withStatements(scenario: Scenario, rewrite: (sql: string) => string): Scenario {
+  const { setup, settings, past, sql } = scenario;
+  const all = (statements: readonly string[]): string[] => statements.map((one) => rewrite(one));
+  return {
+    ...scenario,
+    setup: all(setup),
+    settings: all(settings),
+    past: all(past),
+    sql: rewrite(sql),
+  };
+}
+
 /** Equal for scenarios that can follow each other without a restart, and without new tables. */
 export function environmentOf(scenario: Scenario | undefined): string {
   return JSON.stringify([scenario?.server, scenario?.setup]);

@@ -38,7 +38,7 @@ const ANY_TIMEOUT =
   /^1105 (?!.*(?:rpc error|\[PD:|recvLoop)).*(?:context deadline exceeded|i\/o timeout)/;
 
 /** TiDB passes many errors of client-go, of PD's client and of gRPC on with the code 1105. */
-const OF_MESSAGE: readonly (readonly [RegExp, Symptom])[] = [
+const OF_PHRASE: readonly (readonly [RegExp, Symptom])[] = [
   [/tikv aborts txn|PessimisticLockNotFound|TxnLockNotFound/, 'lost lock'],
   [/\[PD:|\bTSO\b|get timestamp|from PD/i, 'PD timeout'],
   [
@@ -46,8 +46,10 @@ const OF_MESSAGE: readonly (readonly [RegExp, Symptom])[] = [
     'storage error',
   ],
   [/region unavailable|epoch_not_match|not[ _]leader|undetermined|\[tikv:900/i, 'storage error'],
-  [ANY_TIMEOUT, 'storage error'],
 ];
+const OF_MESSAGE = [...OF_PHRASE, [ANY_TIMEOUT, 'storage error'] as const];
+
+export const SYMPTOM_PHRASES = OF_PHRASE.map(([phrase]) => phrase);
 
 /**
  * The symptoms that an error may be; none if no fault can cause it.

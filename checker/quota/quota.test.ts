@@ -332,7 +332,7 @@ describe('the memory audit', () => {
     audit.failed(running, { ...facts, rule: 'quota.audit.held', text: 'Sort_3 held more' });
     expect(audited(audit)).toMatchObject({
       verdict: 'invalid',
-      cause: 'tidb-0, connection 7: Sort_3 held more: SELECT 1',
+      cause: 'tidb-0, connection 7: Sort_3 held more: SELECT ?',
       evidence: { ...facts, subRule: 'quota.audit.held', statement: { sql: 'SELECT 1' } },
     });
   });

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { loadExtension } from '../../extensions.ts';
+import { readUnchanged } from '../../runner/settings/load-scripts.ts';
 import { portablePath } from '../../runner/settings/project-path.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import {
@@ -108,6 +109,8 @@ export async function assertSameSubject({ path, record, plan }: SoakFolder): Pro
   const [then, now] = [record.versions.commit, versions().commit];
   if (then !== undefined && now !== undefined && then !== now)
     throw new UsageError(`the soak in ${path} tests commit ${then}, not ${now}: ${NEW_SOAK}`);
+  for (const { swarm, scriptFiles } of plansOf(plan))
+    if (scriptFiles) readUnchanged(swarm.pins.scripts ?? [], scriptFiles);
   const changed = record.digests && firstChanged(record.digests, await digestsOfPlan(plan));
   if (changed !== undefined) {
     throw new UsageError(

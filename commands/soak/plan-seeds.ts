@@ -110,6 +110,7 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
     swarm: pinned.isExact && target.isSimulated ? exactly(swarm, given) : swarm,
     checkDeterminism: planning.flags.checkDeterminism === true,
     ...(requiredNemeses?.length && { requiredNemeses }),
+    ...(options.scriptFiles && { scriptFiles: options.scriptFiles }),
     ...(pinned.leftOut.length > 0 && { leftOut: pinned.leftOut }),
   };
 }

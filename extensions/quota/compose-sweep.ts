@@ -1,4 +1,5 @@
 import { type Flags, formatCommand } from '../../base/format-command.ts';
+import { redactSql } from '../../base/sql-text/redact.ts';
 import { compose } from '../../checker/checker.ts';
 import { notExamined } from '../../checker/contract/contract-checker.ts';
 import {
@@ -8,6 +9,7 @@ import {
 } from '../../checker/contract/execution.ts';
 import { operatorsIn } from '../../checker/contract/operators.ts';
 import { panicViolation } from '../../checker/contract/panics.ts';
+import { withStatements } from '../../checker/contract/scenario.ts';
 import { checkSweep } from '../../checker/quota/sweep-checks.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { shortened } from '../../reports/terminal/terminal.ts';
@@ -95,7 +97,7 @@ function originOf(
     formatCommand('quota', [request.file.name], { target: where, ...sweepFlags(flags) });
   // The simulation imitates the output of tidb_version().
   const build = target.isServed ? '' : target.build;
-  const origin = { version, build, isSweep: true, quotedFolder: '' } as const;
+  const origin = { version, build, isSweep: true, isRedacted: true, quotedFolder: '' } as const;
   if (target.isSimulated)
     return { origin: { ...origin, command: commandWith(), isSimulated: true } };
   const address = { ...target.address, ...(target.database && { database: target.database }) };
@@ -131,10 +133,12 @@ async function completeRecords({
   executions,
   request,
   definitions,
+  secrets,
   plan,
   attribution,
 }: Sweep): Promise<SweepRecord[]> {
   const last = executions.at(-1);
+  const mask = secrets?.mask ?? redactSql;
   const leaks = last && (await target.observer.monitor.leaks(last));
   const late = (target.observer.monitor.logged().panics ?? []).filter(
     ({ connection }) => connection === undefined,
@@ -145,7 +149,7 @@ async function completeRecords({
     ...(execution === last && { panics: [...(execution.panics ?? []), ...late] }),
     ...(plan !== '' && { plan, operators: operatorsIn(plan) }),
     ...(execution.result === 'different' && attribution && { attribution }),
-    scenario: scenarioOf(request.file, definitions, execution),
+    scenario: withStatements(scenarioOf(request.file, definitions, execution), mask),
   }));
 }
 

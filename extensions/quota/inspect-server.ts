@@ -11,7 +11,6 @@ import { MysqlSource } from '../servers/connect/mysql-source.ts';
 import { assertHasQuota, readServerVersion } from '../servers/connect/server-info.ts';
 import { isServerFailure, variableOf } from '../servers/connect/server-queries.ts';
 import { DEFAULT_DATABASE, hungConnectionIn } from '../servers/connect/test-database.ts';
-import { redactError } from '../servers/logs/foreign/redact.ts';
 import { NodeObserver } from '../servers/observe/contract/node-observer.ts';
 import { readEnforcement } from '../servers/observe/contract/server-enforcement.ts';
 import { openEvidence } from '../servers/observe/evidence/open-evidence.ts';
@@ -78,9 +77,6 @@ export async function inspectTarget(
       build,
       observer,
       nondeterminism,
-      /** An error may quote a row. Rows that the file inserts are already part of the result. */
-      withoutValues: (error: string): string =>
-        hasSetup && !file.isDump ? error : redactError(error),
       ...settings,
     };
   } catch (error) {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { assignmentsOf } from '../../base/sql-text/assignments.ts';
 import { hasKeywords, withoutHints } from '../../base/sql-text/tokens.ts';
 import { UsageError } from '../../base/usage-error.ts';
@@ -39,6 +40,7 @@ export class QueryFile {
   readonly ignored: readonly string[];
   /** Whether a dump program has written it, so that its rows are those of the user's tables. */
   readonly isDump: boolean;
+  readonly sha256: string;
   private readonly statements: readonly LocatedStatement[];
   private readonly text: string;
 
@@ -49,6 +51,7 @@ export class QueryFile {
   ) {
     const { sql, database, ignored } = readScript(name, text);
     this.text = sql;
+    this.sha256 = createHash('sha256').update(text).digest('hex');
     this.isDump = DUMP_MARK.test(text);
     this.database = database;
     this.ignored = ignored;

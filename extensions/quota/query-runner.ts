@@ -3,6 +3,7 @@ import { isOrdered } from '../../base/sql-text/nondeterminism.ts';
 import { hasKeywords, isSymbol } from '../../base/sql-text/tokens.ts';
 import { span } from '../../base/virtual-time.ts';
 import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
+import type { SecretColumns } from '../../cases/memory/scripts/secret-columns.ts';
 import { executeUnderPressure } from '../../cases/shared/pressure/executor.ts';
 import type { ResultDigest } from '../../cases/shared/pressure/result-digest.ts';
 import { NO_QUOTA, setQuota } from '../../cases/shared/pressure/session-quota.ts';
@@ -14,6 +15,8 @@ import {
   endingByUsage,
   hasKillError,
 } from '../../checker/contract/execution.ts';
+import { redactError } from '../../checker/contract/redact.ts';
+import { redactErrors } from '../../checker/contract/redact-errors.ts';
 import type { AnalyzedPlan } from '../../checker/contract/row-counts.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/terminal/terminal.ts';
@@ -24,7 +27,7 @@ import { DigestSink } from './digest-sink.ts';
 import type { SweepTarget } from './inspect-server.ts';
 import type { QueryFile } from './query-file.ts';
 import { runAll } from './setup.ts';
-import { definitionsFor } from './sweep-scenario.ts';
+import { definitionsFor, secretsOf } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
 
 const ERROR_CHARACTERS = 300;
@@ -80,7 +83,7 @@ export class QueryRunner {
   }
 
   /** The parts of a bug report that only the server knows. */
-  async describe(): Promise<{ plan: string; definitions: string[] }> {
+  async describe(): Promise<{ plan: string; definitions: string[]; secrets: SecretColumns }> {
     const { connection, file } = this;
     const { session } = connection;
     // EXPLAIN would otherwise run a subquery without a time limit, and print its value.
@@ -91,8 +94,11 @@ export class QueryRunner {
     );
     const isSafe = (await variableOf(session, variable)) !== '' || !hasSubquery;
     await rowsOrNone(session, `SET SESSION ${variable} = ON`);
-    const plan = isSafe ? await planOf(session, file.query.sql).catch(ignoreFailure) : '';
-    return { plan: plan ?? '', definitions: await definitionsFor(session, file) };
+    const definitions = await definitionsFor(session, file);
+    const secrets = await secretsOf(session, file, definitions);
+    const query = secrets.mask(file.query.sql);
+    const plan = isSafe ? await planOf(session, query).catch(ignoreFailure) : '';
+    return { plan: plan ?? '', definitions, secrets };
   }
 
   /** The settings that keep operators from spilling in this session. */
@@ -208,6 +214,13 @@ export class QueryRunner {
     return { rows: digest.rows, referenceRows: reference.rows, result };
   }
 
+  /** A wrong error keeps its signature where a script can repeat it. */
+  private redacted(record: ExecutionRecord): string {
+    const { setup, isDump } = this.file;
+    const mayRepeat = setup.length > 0 && !isDump && this.reference !== undefined;
+    return mayRepeat ? (redactErrors(record).error ?? '') : redactError(record.error ?? '');
+  }
+
   /** Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL. */
   private async explainError(
     record: ExecutionRecord,
@@ -215,7 +228,7 @@ export class QueryRunner {
     tookMs: number,
   ): Promise<Partial<ExecutionRecord>> {
     if (record.error === undefined) return {};
-    const error = withAdvice(shortened(this.target.withoutValues(record.error), ERROR_CHARACTERS));
+    const error = withAdvice(shortened(this.redacted(record), ERROR_CHARACTERS));
     const isKilledOnTime = hasKillError(record) && (await this.hasReached(serverLimit, tookMs));
     if (!isKilledOnTime && !error.startsWith(`${ER.QUERY_TIMEOUT} `)) return { error };
     const limit = `the server's max_execution_time of ${span(serverLimit.ms * 1000)}`;

@@ -17,6 +17,7 @@ import { printable } from '../../reports/terminal/printable.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { labelOf, summaryOf } from '../../reports/wording/quota-table.ts';
 import { bytes } from '../../reports/wording/wording.ts';
+import { redactFields } from '../../runner/logs/redact-fields.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
@@ -63,9 +64,9 @@ export async function quotaCommand(name: string, given: QuotaFlags): Promise<num
   const result = await withSimulation(listed, file, (served) =>
     measure({ listed, served }, file, settings, flags),
   );
-  const { ignored, query } = file;
-  const facts = { isEstimate, file: file.name, sql: query.sql, ignored, startedAt, ...result };
-  const report = saveQuotaReport(out, composeQuotaReport(facts));
+  const { ignored, query, sha256 } = file;
+  const facts = { isEstimate, file: file.name, sha256, sql: query.sql, ignored, startedAt };
+  const report = saveQuotaReport(out, composeQuotaReport(redactFields({ ...facts, ...result })));
   printResult(flags, report, (look) => renderQuotaText(report, look));
   return report.exitCode;
 }

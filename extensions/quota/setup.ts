@@ -1,11 +1,11 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { Supervisor } from '../../cases/shared/pressure/supervisor.ts';
 import { failureText } from '../../cases/shared/responses.ts';
+import { REDACTED, redactError } from '../../checker/contract/redact.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { withMarks } from '../servers/connect/table-marks.ts';
 import { TestDatabase } from '../servers/connect/test-database.ts';
-import { REDACTED } from '../servers/logs/foreign/redact.ts';
 import { Connection, type Limits, timeLimitsOf, withAdvice } from './connection.ts';
 import type { SweepTarget } from './inspect-server.ts';
 import type { LocatedStatement } from './query-file.ts';
@@ -61,8 +61,7 @@ export async function runAll(
     if (overdue?.ending === 'interrupted')
       throw new Interrupted(`interrupted in the setup: ${overdue.error}`);
     const error = overdue?.error ?? (await response);
-    if (error !== undefined)
-      throw failureOf(target, statement, withAdvice(target.withoutValues(error)));
+    if (error !== undefined) throw failureOf(target, statement, withAdvice(redactError(error)));
   }
 }
 

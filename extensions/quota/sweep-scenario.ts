@@ -1,5 +1,6 @@
 import { beginsWith } from '../../base/sql-text/kind.ts';
 import { AMPLE_QUOTA_BYTES } from '../../cases/memory/execute/ample-quota.ts';
+import { SecretColumns } from '../../cases/memory/scripts/secret-columns.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import type { Session } from '../../cluster/shared/session.ts';
@@ -47,4 +48,17 @@ export async function definitionsFor(session: Session, file: QueryFile): Promise
     definitions.push(...rows.map(([, definition]) => String(definition)));
   }
   return definitions;
+}
+
+/** The rows of the user's own tables are in no script, so they are not read. */
+export async function secretsOf(
+  session: Session,
+  { setup, query }: QueryFile,
+  definitions: readonly string[],
+): Promise<SecretColumns> {
+  const secrets = new SecretColumns((sql) => session.execute(sql), 'table_schema = DATABASE()');
+  for (const sql of [...definitions, ...setup.map((one) => one.sql), query.sql])
+    await secrets.note(sql);
+  if (setup.length > 0) await secrets.readValues();
+  return secrets;
 }

@@ -6,6 +6,7 @@
  * times out: the server is the user's, and each hung statement would stay on it.
  */
 
+import type { SecretColumns } from '../../cases/memory/scripts/secret-columns.ts';
 import { locateByRows } from '../../cases/shared/pressure/row-experiment.ts';
 import {
   type Attribution,
@@ -66,6 +67,7 @@ export class Sweep {
   readonly executions: SweepRecord[] = [];
   plan = '';
   definitions: readonly string[] = [];
+  secrets: SecretColumns | undefined = undefined;
   /** The cause of its wrong results, if an experiment has found it. */
   attribution: Attribution | undefined = undefined;
   /** Undefined after its session was lost. */

@@ -2,6 +2,7 @@ import { counted } from '../../base/counted.ts';
 import { formatSize } from '../../base/size.ts';
 import type { ContractFinding, KnownDefect } from '../../checker/contract/finding.ts';
 import type { Protocol, Scenario, SecondEvent } from '../../checker/contract/scenario.ts';
+import type { FindingOrigin } from '../model/finding-origin.ts';
 import { printsManyRows } from './repro-steps.ts';
 
 export function describeRate({ rate, count }: Pick<ContractFinding, 'rate' | 'count'>): string {
@@ -43,6 +44,16 @@ export function missingPartOf({ scenario, rule, sql }: ContractFinding): string 
   if (scenario === undefined)
     return 'No script is known: its statement is unknown, it met a schema change, or its tables are too large.';
   return scenario.lacksRows && 'The rows were not saved: fill the tables first.';
+}
+
+/** The warning for the one part of a result that has a user's values; undefined if it has none. */
+export function valuesWarningOf(
+  findings: readonly ContractFinding[],
+  origin: FindingOrigin | undefined,
+): string | undefined {
+  return origin?.isRedacted && findings.some(({ scenario, isExpected }) => scenario && !isExpected)
+    ? "A new finding's script has values from your SQL, except those of secret columns: read it before you share it."
+    : undefined;
 }
 
 const PROTOCOL_STEPS: Readonly<Partial<Record<Protocol, string>>> = {

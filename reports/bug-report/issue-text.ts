@@ -11,6 +11,7 @@ import {
   extraStepOf,
   missingPartOf,
   serverNeedOf,
+  valuesWarningOf,
   whereToLook,
 } from './finding-words.ts';
 import { clientCommand, PROGRAM_COMMAND, PROGRAM_FILE, repeatCommand } from './repro-commands.ts';
@@ -23,8 +24,10 @@ export function issueText(finding: ContractFinding, origin: FindingOrigin): stri
   const { expected, observed, plan, stack } = finding;
   const trigger = triggerOf(finding);
   const missing = missingPartOf(finding);
+  const warning = valuesWarningOf([finding], origin);
   const parts = [
     `## ${oneLine(titleOf(finding)).replaceAll(/[<[`*@]/g, '\\$&')}`,
+    warning && `<!-- ${warning} -->`,
     describeIssue(finding.knownDefect),
     finding.regression && `${asSentence(finding.regression)}.`,
     '### 1. Minimal reproduce step (Required)',

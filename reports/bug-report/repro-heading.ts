@@ -1,7 +1,7 @@
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { oneLine } from '../terminal/terminal.ts';
-import { describeIssue, describeRate } from './finding-words.ts';
+import { describeIssue, describeRate, valuesWarningOf } from './finding-words.ts';
 import { signatureWithTrigger } from './trigger.ts';
 
 /** The comments above a script or a program, each on one line. */
@@ -15,6 +15,7 @@ export function headingOf(
     signatureWithTrigger(finding),
     `${origin.version}: ${describeRate(finding)}`,
     describeIssue(finding.knownDefect),
+    valuesWarningOf([finding], origin),
     ...howToRun,
     `Expected: ${finding.expected}`,
     `Observed: ${finding.observed}`,

@@ -10,6 +10,8 @@ export interface FindingOrigin {
   readonly isSimulated?: true;
   /** Present for a sweep of `quota`, which has no trace to replay. */
   readonly isSweep?: true;
+  /** Present if it ran a user's SQL, whose values are only in the scripts of new findings. */
+  readonly isRedacted?: true;
   /** Present for a run with `--base`. */
   readonly builds?: ComparedBuilds;
   /** Its folder, as a word of a shell command. */

@@ -19,7 +19,9 @@ export interface QuotaReport {
   readonly interrupted: boolean;
   /** The file with the query. */
   readonly file: string;
-  /** The query. */
+  /** The checksum of its text; absent up to 0.11.0. */
+  readonly sha256?: string;
+  /** The query, without its values. */
   readonly sql: string;
   /** The parts of the file that were not sent to the server, each with its line. */
   readonly ignored?: readonly string[];

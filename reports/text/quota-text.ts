@@ -1,4 +1,5 @@
 import { counted } from '../../base/counted.ts';
+import { valuesWarningOf } from '../bug-report/finding-words.ts';
 import { findingsFolderLine, findingsLines } from '../bug-report/findings-text.ts';
 import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
 import { checkCounts, isNotExercised, whyNotExercised } from '../summary/check-counts.ts';
@@ -21,6 +22,7 @@ import { sections } from './layout.ts';
 export function renderQuotaText(report: QuotaReport, options: TextOptions): string {
   const { verdict, targets, isEstimate } = report;
   const prose = (text: string): string => wrap(oneLine(text), proseWidth(options));
+  const [warning] = targets.flatMap((one) => valuesWarningOf(one.findings ?? [], one.origin) ?? []);
   return sections(
     [
       painted(options, verdict, signed(verdict, verdictLabel(report))),
@@ -37,6 +39,7 @@ export function renderQuotaText(report: QuotaReport, options: TextOptions): stri
           report.report.replace(/report\.html$/, 'findings'),
           ...targets.map(({ origin }) => origin),
         ),
+      warning !== undefined && prose(warning),
       report.report !== '' && `report: ${report.report}`,
     ],
   );

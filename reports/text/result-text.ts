@@ -1,6 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { bisectCommands } from '../bug-report/bisect-commands.ts';
+import { valuesWarningOf } from '../bug-report/finding-words.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
@@ -97,6 +98,7 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
   const { summary, commands, running } = report;
   const prose = (line: string): string => fitted(options, oneLine(line));
   const next = running ? [] : options.verbose === true ? commands : nextCommand(report);
+  const warning = valuesWarningOf(report.contract?.findings ?? [], report.contract?.origin);
   const steps = [pendingTrace(report) ?? [], next].flat().filter((one) => one.command !== shown);
   return [
     ...(failsOnlyForKnownDefects(summary)
@@ -106,6 +108,7 @@ function closingLines(report: RunReport, options: TextOptions, shown?: string): 
     Boolean(summary.findings?.length) &&
       !running &&
       findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),
+    warning !== undefined && prose(warning),
     ...(options.verbose ? bisectLines(report) : []),
     summary.servers?.data !== undefined && `server data: ${summary.servers.data}`,
     summary.report !== '' && `report: ${summary.report}`,

@@ -15,6 +15,8 @@ import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import { faultInWords } from '../../reports/wording/fault-words.ts';
 import type { ObservedViolation } from '../../rules/violation.ts';
+import { redactFields } from '../logs/redact-fields.ts';
+import { redactLine } from '../logs/redact-line.ts';
 import { matcherOf } from './expected-violations.ts';
 import type { PhasesControl, PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveChecks } from './live-checks.ts';
@@ -59,6 +61,8 @@ const FINISHED: PhaseEnding = { why: undefined, crashed: false };
 export class ActiveRun {
   readonly context: CaseContext;
   readonly checker: RunChecker;
+  /** Whether the observer must not see the values of a user's scripts. The checks still do. */
+  private readonly redacts: boolean;
   private readonly live: LiveChecks;
   private readonly changer: SchemaChanger | undefined;
   readonly probe: ProgressProbe | undefined;
@@ -84,6 +88,7 @@ export class ActiveRun {
     readonly input: PhasesInput,
     private readonly control: PhasesControl,
   ) {
+    this.redacts = input.context.scripts?.redacts === true;
     this.context = this.makeContext();
     this.changer = changerOf(input, this.context, () => this.deadline?.hasPassed === true);
     this.checker = input.target.checker(input, this.changer?.log);
@@ -327,7 +332,7 @@ export class ActiveRun {
    */
   private record(op: Op, origin: Origin | undefined): void {
     try {
-      this.input.observer.operation(op, origin);
+      this.input.observer.operation(this.redacts ? redactFields(op) : op, origin);
     } catch (error) {
       this.observerError ??= { error };
     }
@@ -340,7 +345,9 @@ export class ActiveRun {
   drainLogs(): void {
     const { cluster, observer } = this.input;
     const nowUs = cluster.nowUs();
-    cluster.drainLogs((node, line, atUs = nowUs) => observer.log({ atUs, node, line }));
+    cluster.drainLogs((node, line, atUs = nowUs) =>
+      observer.log({ atUs, node, line: this.redacts ? redactLine(line) : line }),
+    );
     for (const entry of this.input.embedding?.takeLogs() ?? []) observer.log(entry);
   }
 
@@ -371,7 +378,7 @@ export class ActiveRun {
       events: cluster.events,
       breaches: this.live.breaches,
       findings: this.live.findings,
-      violations: this.live.violations,
+      violations: this.redacts ? redactFields(this.live.violations) : this.live.violations,
       expectedChecks: this.live.expectedChecks,
       resultSoFar: this.resultSoFar,
     };

@@ -56,6 +56,8 @@ export function replayPartsOf(
   headline: RunReport['headline'],
   hasFailure: boolean,
 ): Pick<RunReport, 'awaitsReplay' | 'options'> {
+  // A trace would show the rows of a user's scripts, and the page would need their text.
+  if (options.scriptFiles) return {};
   // An application records its statements as it runs, and a mismatch of generated SQL has a script.
   const isOwnCheck = headline?.violated.startsWith(`${options.case}.`);
   const isExplained =

@@ -20,6 +20,7 @@ import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { skippedCases } from '../../reports/summary/rule-counts.ts';
 import { uncheckedLeaks } from '../../reports/wording/growth-lines.ts';
 import { asSentence } from '../../reports/wording/wording.ts';
+import { redactFields } from '../logs/redact-fields.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
@@ -91,7 +92,9 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
   const suspects = await input.find(deciding?.ops ?? []);
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding);
   const answers = culprit && comparedResults(suspects);
-  const memory = result.memory && composeMemory(result.memory, input.logs, culprit, answers);
+  const redacted = <T>(part: T): T => (options.scriptFiles ? redactFields(part) : part);
+  const memory =
+    result.memory && redacted(composeMemory(result.memory, input.logs, culprit, answers));
   const requests = result.embedding?.eventsOf(deciding?.name ?? '', deciding?.variant) ?? [];
   const sequence =
     composeApplicationSequence(requests, result.faults) ??
@@ -102,13 +105,14 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     version: input.version,
     build: result.build ?? '',
     ...(target.isSimulated && { isSimulated: true as const }),
+    ...(options.scriptFiles && { isRedacted: true as const }),
     ...(result.base && { builds: { build: result.base.build, base: result.base.base } }),
     quotedFolder: quoted(paths.folder),
     ...(result.base && { absoluteFolder: quoted(resolve(paths.folder)) }),
     command: replay,
   };
   const remarks = composeRemarks(input, judged.counters);
-  return markPanics({
+  const report = markPanics({
     summary: summarize(input, judged, headline, remarks),
     configuration: configuration(input),
     versions,
@@ -141,6 +145,7 @@ export async function composeReport(run: ReportInput): Promise<RunReport> {
     ...(target.isSimulated && replayPartsOf(input, headline, violation !== undefined)),
     commands: nextCommands(input, replay, violation !== undefined),
   });
+  return redacted(report);
 }
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */

@@ -27,7 +27,7 @@ import { PartialHistory } from '../store/partial-history.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { latestReport, plannedIn } from '../store/run-status.ts';
 import { StoreError } from '../store/store-error.ts';
-import { loadDefinitions } from './load-definitions.ts';
+import { type Loaded, loadDefinitions } from './load-definitions.ts';
 
 const PROCESS_DIED = 'the process died before the run ended';
 const LEFT_OPEN =
@@ -42,7 +42,7 @@ const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => win
  * folder. Returns undefined if there is none.
  */
 export async function checkPartialRun(folder: RunFolder): Promise<RunReport | undefined> {
-  const loaded = await loadDefinitions(folder.readRecord().options);
+  const loaded = await definitionsOf(folder);
   const workload = caseFor(loaded.options, loaded.kind);
   const result = await checkHistory(folder, workload, loaded.options, PROCESS_DIED);
   if (compose(result.checks).verdict !== 'invalid') return undefined;
@@ -54,7 +54,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
  * found stays, also if only the servers' logs or exits have shown it.
  */
 export async function concludeKilledRun(folder: RunFolder): Promise<RunReport> {
-  const { options, kind } = await loadDefinitions(folder.readRecord().options);
+  const { options, kind } = await definitionsOf(folder);
   const workload = caseFor(options, kind);
   const result = await checkHistory(folder, workload, options, LEFT_OPEN);
   const latest = latestReport(folder);
@@ -71,6 +71,12 @@ export async function concludeKilledRun(folder: RunFolder): Promise<RunReport> {
     planStartUs: phases[0]?.untilUs ?? 0,
     checks: [...others, ...violated],
   });
+}
+
+/** A history is checked without its scripts, which may have changed since. */
+function definitionsOf(folder: RunFolder): Promise<Loaded> {
+  const { options } = folder.readRecord();
+  return loadDefinitions(options.scriptFiles ? { ...options, sqlScripts: [] } : options);
 }
 
 async function saveResult(

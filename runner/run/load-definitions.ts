@@ -16,8 +16,8 @@ import type { FaultPlan } from '../../nemesis/plan/plan.ts';
 import { planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { isCodeFile, labelOf } from '../settings/case-name.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
+import { withScripts } from '../settings/load-scripts.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
-import { readScripts } from '../settings/read-scripts.ts';
 import { isThere } from '../settings/read-text.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
@@ -56,14 +56,6 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
   const isRequired = options.requiredNemeses !== undefined || given.nemeses !== undefined;
   const required = isRequired && { requiredNemeses: loaded.map(({ name }) => name) };
   return { options: { ...options, ...required, plan: planOf(options, loaded) }, kind };
-}
-
-/** Real servers read their scripts themselves, which are too many to be saved with a run. */
-function withScripts(options: RunOptions): RunOptions {
-  const { scripts } = options.caseOverrides;
-  if (scripts === undefined || options.sqlScripts || !targetOf(options).isSimulated) return options;
-  const sqlScripts = readScripts(scripts);
-  return sqlScripts.length > 0 ? { ...options, sqlScripts } : options;
 }
 
 /** Adds the topology of a Kubernetes cluster, which only its API server knows. */

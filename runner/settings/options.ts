@@ -111,12 +111,21 @@ export interface RunOptions extends NamedEvidence {
   readonly topology?: Topology;
   /** The processes of an application; absent for any other case. */
   readonly application?: Deployment;
-  /** The content of `--scripts` on the simulation, so that a saved run can be repeated. */
+  /** The files of `--scripts` when the run began. A result refers to them only by these. */
+  readonly scriptFiles?: readonly ScriptChecksum[];
+  /** Their content. It is saved only if the run has no `scriptFiles`, as those up to 0.11.0. */
   readonly sqlScripts?: readonly SqlScript[];
   /** An explicit plan; absent: generated from the nemeses and the seed. */
   readonly plan?: FaultPlan;
   /** The scenario that `run` was given, from which the result's commands start. */
   readonly scenario?: NamedScenario;
+}
+
+export interface ScriptChecksum {
+  /** From the working directory of the run. */
+  readonly path: string;
+  /** Of its text in UTF-8, with line feeds. */
+  readonly sha256: string;
 }
 
 export interface NamedScenario {

@@ -2,6 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join, parse, relative, resolve, sep } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { parseScripts, type SqlScript } from '../../cases/memory/scripts/parse-script.ts';
+import type { SourceFile } from '../../cases/memory/scripts/source-file.ts';
 import { isWellEncoded } from './decode-text.ts';
 import { NONE } from './options.ts';
 import { decodeAtMost, readBytes } from './read-text.ts';
@@ -14,6 +15,11 @@ export const FINDING_SUFFIX = '.finding.yaml';
 
 /** The scripts that `--scripts` names. Throws a `UsageError`. */
 export function readScripts(paths: readonly string[]): SqlScript[] {
+  return parseScripts(readSources(paths));
+}
+
+/** Their files, in an order that is the same on every machine. Throws a `UsageError`. */
+export function readSources(paths: readonly string[]): SourceFile[] {
   const files = new Map(
     paths.flatMap((path) =>
       (path === NONE ? [] : scriptFilesAt(path)).map(
@@ -24,7 +30,7 @@ export function readScripts(paths: readonly string[]): SqlScript[] {
   if (files.size > LIMITS.files)
     throw new UsageError(`--scripts: more than ${LIMITS.files} files: name a smaller folder`);
   let characters = 0;
-  const sources = [...files.values()].map(({ file, path }) => {
+  return [...files.values()].map(({ file, path }) => {
     const bytes = readBytes('--scripts', file, LIMITS.fileBytes);
     const text = decodeAtMost('--scripts', file, bytes, LIMITS.fileBytes).replaceAll(
       /\r\n?/g,
@@ -43,7 +49,6 @@ export function readScripts(paths: readonly string[]): SqlScript[] {
       foundIn: file === path ? undefined : path,
     };
   });
-  return parseScripts(sources);
 }
 
 function scriptFilesAt(path: string): string[] {

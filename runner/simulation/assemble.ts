@@ -85,7 +85,10 @@ export function assemble(
     context: {
       ...target.context,
       simulatedSql: PROFILES[profile].sql,
-      scripts: options.sqlScripts && { scripts: options.sqlScripts },
+      scripts: options.sqlScripts && {
+        scripts: options.sqlScripts,
+        redacts: options.scriptFiles !== undefined,
+      },
     },
     case: workload,
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,

@@ -47,7 +47,10 @@ export function optionsOfSeed(
   plan: SoakPlan,
   onTarget?: OptionsOnServers,
 ): RunOptions {
-  const options = generatedOptions(plan.swarm.fixedSeed ?? seed, plan, onTarget);
+  const generated = generatedOptions(plan.swarm.fixedSeed ?? seed, plan, onTarget);
+  const { scriptFiles } = plan;
+  const options =
+    scriptFiles && generated.caseOverrides.scripts ? { ...generated, scriptFiles } : generated;
   if (plan.swarm.faults === undefined) return options;
   const { faults } = planFrom(plan.swarm.faults, options);
   // In a soak of all cases, those without a common table get the other faults of the plan.

@@ -22,8 +22,8 @@ export async function findingOnDisk(
   return undefined;
 }
 
-/** A run that ended early has added its end to its options. */
-function textOf({ stopAtUs: _, ...options }: RunOptions): string {
+/** A run that ended early has added its end to its options, and one with scripts their checksums. */
+function textOf({ stopAtUs: _, scriptFiles: __, ...options }: RunOptions): string {
   return JSON.stringify(options);
 }
 

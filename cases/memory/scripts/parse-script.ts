@@ -1,9 +1,8 @@
 /**
- * Turns the files of `--scripts` into the scripts that a run executes and saves. Nothing else sees
- * the text of a file, so no output can have its comments, its secrets, or a statement that is left out.
+ * Turns the files of `--scripts` into the scripts that a run executes. Nothing else sees the text of
+ * a file, so no output can have its comments, or a statement that is left out.
  */
 import { headOf } from '../../../base/sql-text/kind.ts';
-import { SecretMasks } from '../../../base/sql-text/secrets.ts';
 import { delimiterSetBy, statementsOf } from '../../../base/sql-text/statements.ts';
 import { SHELL_COMMAND, sqlOfTranscript } from '../../../base/sql-text/transcript.ts';
 import { fillsTables, isIgnored, REASONS, whyLeftOut } from './left-out.ts';
@@ -48,28 +47,20 @@ const DOWN_FILE = /(?:^|[/._-])(?:down|rollback)\.sql$|(?:^|\/)U\d[\d._]*__[^/]*
 
 export function parseScripts(sources: readonly SourceFile[]): SqlScript[] {
   const files = sources.map((source) => ({ ...source, pieces: piecesOf(source, sources.length) }));
-  return groupFiles(files).map((group) => {
-    const masks = new SecretMasks();
-    for (const { sql, reason } of group.flatMap(({ pieces }) => pieces).reverse())
-      masks.trace(sql, reason === REASONS.accounts || reason === REASONS.unknown);
-    return {
-      database: group[0]?.database ?? '',
-      files: group.map(({ name, pieces }) => ({
-        name,
-        steps: pieces.map((piece) => stepOf(piece, masks)),
-      })),
-      rank: 0,
-    };
-  });
+  return groupFiles(files).map((group) => ({
+    database: group[0]?.database ?? '',
+    files: group.map(({ name, pieces }) => ({ name, steps: pieces.map(stepOf) })),
+    rank: 0,
+  }));
 }
 
 export function isMysqltest(name: string): boolean {
   return /\.test$/i.test(name);
 }
 
-function stepOf(piece: ScriptPiece, masks: SecretMasks): ScriptStep {
+function stepOf(piece: ScriptPiece): ScriptStep {
   const { line, sql, reason, mayFail } = piece;
-  if (reason === undefined) return { line, sql: masks.mask(sql), ...(mayFail && { mayFail }) };
+  if (reason === undefined) return { line, sql, ...(mayFail && { mayFail }) };
   return { line, reason, ...(!mayFail && fillsTables(sql) && { fillsTables: true }) };
 }
 

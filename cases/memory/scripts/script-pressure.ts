@@ -13,13 +13,15 @@ import { endingByUsage, UNATTRIBUTED } from '../../../checker/contract/execution
 import { judge } from '../../../checker/contract/judge.ts';
 import { type LineCounts, linesOfAny } from '../../../checker/contract/line-counts.ts';
 import { operatorsIn } from '../../../checker/contract/operators.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { type Scenario, withStatements } from '../../../checker/contract/scenario.ts';
 import { ignoreFailure } from '../../shared/responses.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { planOf } from '../execute/scenario-runner.ts';
+import type { PressureSession } from '../server-access.ts';
 import type { FrequentDefects } from './frequent-defects.ts';
 import { type ClimbStep, QuotaClimb, risingQuotas, type ScriptStatement } from './quota-climb.ts';
 import type { ScriptSession, ScriptSite } from './script-session.ts';
+import { SecretColumns } from './secret-columns.ts';
 
 /** A record without a violation keeps only so much of its statement. */
 const BRIEF_CHARACTERS = 200;
@@ -60,6 +62,8 @@ export interface ScriptKnowledge {
 export class ScriptPressure {
   /** Whether a statement hangs or the server has died, so that only a restart helps. */
   isBroken = false;
+  /** Only of a user's script. */
+  readonly secrets: SecretColumns | undefined;
   private statements = 0;
 
   /** @param isChanged whether the script differs from that of the base */
@@ -68,11 +72,15 @@ export class ScriptPressure {
     private readonly site: ScriptSite,
     private readonly known: ScriptKnowledge,
     private readonly isChanged: boolean,
-  ) {}
+  ) {
+    const query = (sql: string) => this.inOtherSession((other) => other.execute(sql));
+    this.secrets = site.redacts ? new SecretColumns(query) : undefined;
+  }
 
   /** Whether a statement should run without pressure, because it would only repeat a defect. */
   spares(sql: string): Promise<boolean> {
-    return this.known.defects.spares(async () => operatorsIn(await this.planOf(sql)));
+    const plan = () => this.planOf({ ...this.session.history.stepsBefore(sql), sql });
+    return this.known.defects.spares(async () => operatorsIn(await plan()));
   }
 
   /** Rejects if the server cannot be reached. */
@@ -86,7 +94,7 @@ export class ScriptPressure {
     const aftermath = await site.server.aftermath(connection, last);
     const whole = withAftermath(last, aftermath);
     const hasEvidence = judge({ ...UNATTRIBUTED, ...aftermath }).length > 0;
-    const sample = this.sampleOf(climb, statement);
+    const sample = await this.sampleOf(climb, statement);
     const records = await this.completed(
       [...climb.steps.slice(0, -1), { ...whole, ...sample }],
       statement,
@@ -112,10 +120,10 @@ export class ScriptPressure {
   }
 
   /** Counts the changed lines of a statement, and gives it its steps if a base should run it too. */
-  private sampleOf(
+  private async sampleOf(
     { steps, hasSucceeded }: QuotaClimb,
     { sql, isWrite }: ScriptStatement,
-  ): Pick<ExecutionRecord, 'scenario' | 'changedLines'> {
+  ): Promise<Pick<ExecutionRecord, 'scenario' | 'changedLines'>> {
     const { lineCounts } = this.known;
     const changedLines = linesOfAny(steps);
     lineCounts.add(changedLines);
@@ -124,6 +132,7 @@ export class ScriptPressure {
     const earlier = line === undefined ? ofScript : lineCounts.countOf(line);
     // BATCH commits, so it cannot be repeated on the same tables.
     if (!hasSucceeded || earlier > SAMPLED_STATEMENTS || beginsWith(sql, 'batch')) return {};
+    await this.secrets?.readValues();
     const scenario = this.scenarioOf(sql, AMPLE_QUOTA_BYTES, isWrite);
     return { scenario, ...(changedLines && { changedLines }) };
   }
@@ -132,7 +141,8 @@ export class ScriptPressure {
   private scenarioOf(sql: string, quotaBytes: number, isUndone: boolean): Scenario {
     const before = this.session.history.stepsBefore(sql);
     const past = isUndone && before.past.length === 0 ? ['BEGIN'] : before.past;
-    return { ...before, past, sql, quotaBytes, isScript: true };
+    const scenario: Scenario = { ...before, past, sql, quotaBytes, isScript: true };
+    return this.secrets ? withStatements(scenario, this.secrets.mask) : scenario;
   }
 
   /** Repeats a climb, to find the execution that has left a panic or a leak behind. */
@@ -189,7 +199,9 @@ export class ScriptPressure {
   ): Promise<ExecutionRecord[]> {
     const isFlawed = steps.map((step) => judge(step).length > 0);
     if (!isFlawed.includes(true)) return steps.map(brief);
-    const plan = await this.planOf(sql);
+    await this.secrets?.readValues();
+    // A plan quotes the values of its statement.
+    const plan = await this.planOf(this.scenarioOf(sql, 0, false));
     return steps.map(({ contentsSql: contents, ...step }, at) => {
       if (!isFlawed[at]) return brief(step);
       // Its script shows the right rows first, and has to undo them.
@@ -202,16 +214,20 @@ export class ScriptPressure {
     });
   }
 
-  /** EXPLAIN runs in another session, so that the script sees no trace of it. Empty if it fails. */
-  private planOf(sql: string): Promise<string> {
-    const { settings } = this.session.history.stepsBefore(sql);
-    return this.site.tables
-      .withSession(async (session) => {
-        session.expectErrors?.();
-        for (const each of settings) await session.digest(each, 'text', 0);
-        return planOf(session, sql);
-      })
-      .catch((error: unknown) => ignoreFailure(error) ?? '');
+  /** Empty if EXPLAIN fails. */
+  private planOf({ sql, settings }: Pick<Scenario, 'sql' | 'settings'>): Promise<string> {
+    return this.inOtherSession(async (session) => {
+      for (const each of settings) await session.digest(each, 'text', 0);
+      return planOf(session, sql);
+    }).catch((error: unknown) => ignoreFailure(error) ?? '');
+  }
+
+  /** For statements of which the script must see no trace. */
+  private inOtherSession<T>(work: (session: PressureSession) => Promise<T>): Promise<T> {
+    return this.site.tables.withSession((session) => {
+      session.expectErrors?.();
+      return work(session);
+    });
   }
 }
 

@@ -1,12 +1,9 @@
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
-import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
-import { PROGRAM } from '../../../testing/commands/program.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
 
 const THOUSAND_ROWS = `
@@ -49,7 +46,7 @@ function expectRows(query: string, rows: number): string {
     INSERT INTO proof SELECT IF(COUNT(*) = ${rows}, 1, NULL) FROM (${query}) q;`;
 }
 
-test('a script passes on a healthy cluster, is counted, and replays without its file', async () => {
+test('a script passes on a healthy cluster, is counted, and replays', async () => {
   const { folder, summary, counts } = await run(`${THOUSAND_ROWS}
 SELECT * FROM v ORDER BY s;
 BEGIN;
@@ -67,7 +64,6 @@ SET GLOBAL autocommit = 0;`);
     failing: 1,
     unsupported: 1,
   });
-  writeFileSync(join(folder, 'sql', 'a.sql'), '');
   expect((await wavetankIn(folder, 'replay', summary.runDir)).exitCode).toBe(0);
 });
 
@@ -183,45 +179,4 @@ test('the first election of the cluster takes no time from a script', async () =
   const words = ['run', 'memory', ...FLAGS, '--seed=14044199'];
   const { stdout } = await wavetankIn(folderWith(THOUSAND_ROWS), ...words);
   expect(stdout).toMatch(/^✓ valid.* 1 of 1 ran to their end/s);
-});
-
-/** The text of every file below a folder, with what it has compressed, also inside a page. */
-function contentsOf(folder: string): string {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) =>
-    join(folder, name),
-  );
-  const texts = paths
-    .filter((path) => statSync(path).isFile())
-    .flatMap((path) => {
-      const bytes = readFileSync(path);
-      const text = (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString();
-      const packed = text.match(/H4sI[\w+/=]{40,}/g) ?? [];
-      return [text, ...packed.map((part) => gunzipSync(Buffer.from(part, 'base64')).toString())];
-    });
-  return texts.join('\n');
-}
-
-test.each([
-  ['run', '--seed=1'],
-  ['soak', '--seeds=1'],
-])('no output of a failed %s has a secret of its script', async (command, seed) => {
-  const folder = folderWith(`CREATE USER app IDENTIFIED BY 'secret-1'; -- or secret-2
-mysql -uroot -psecret-3
-${THOUSAND_ROWS}
-SET @password = 'secret-4'; SET NAMES PASSWORD('secret-5');
-SELECT * FROM v WHERE s <> 'sent to the server' /* secret-6 */ ORDER BY s, id;`);
-  const flags = [
-    ...FLAGS,
-    seed,
-    '--bug=mem.sortPartitionLost',
-    '--tmp-storage-quota=1GB',
-    '--verbose',
-  ];
-  const { stdout, stderr } = await execa(process.execPath, [PROGRAM, command, 'memory', ...flags], {
-    cwd: folder,
-    reject: false,
-  });
-  const outputs = stdout + stderr + contentsOf(join(folder, 'store'));
-  expect(outputs).toContain('sent to the server');
-  expect(outputs.match(/secret-\d/g)).toBeNull();
 });

@@ -19,6 +19,7 @@ import { beginsWith, headOf, kindOf } from '../../../base/sql-text/kind.ts';
 import { definitionOf } from '../../../base/sql-text/tables.ts';
 import { contentOf, quotedName, quotedString } from '../../../base/sql-text/tokens.ts';
 import { UNATTRIBUTED } from '../../../checker/contract/execution.ts';
+import { redactError } from '../../../checker/contract/redact.ts';
 import type { ScriptProgress } from '../../../checker/contract/script-counts.ts';
 import { codeOf } from '../../../checker/errors/errors.ts';
 import { failureText, ignoreFailure } from '../../shared/responses.ts';
@@ -127,13 +128,14 @@ export class ScriptRun {
       return;
     }
     const executed = this.session.history.executedBy(sql) ?? sql;
+    await this.pressure.secrets?.note(executed);
     const isPressured = ['read', 'write', 'description'].includes(kindOf(executed));
     const error = await (isPressured ? this.runOnRows(sql, executed) : this.runOnce(sql));
     if (error === undefined) return;
     const code = codeOf(error);
     this.isDisturbed ||= code >= FIRST_CLUSTER_ERROR;
     const losesData = code === ER.NO_SUCH_TABLE || fillsTables(executed);
-    this.tally.fail(error, losesData, mayFail === true);
+    this.tally.fail(this.site.redacts ? redactError(error) : error, losesData, mayFail === true);
   }
 
   /** Writes out the text of `PREPARE s FROM @text`, which only the server knows. */

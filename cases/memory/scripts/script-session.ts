@@ -13,6 +13,8 @@ export interface ScriptSite {
   readonly server: ServerAccess;
   readonly tables: ScenarioTables;
   readonly choices: Choices;
+  /** See `ScriptSet`. */
+  readonly redacts?: boolean;
   report(record: ExecutionRecord): void;
   isOver(): boolean;
 }

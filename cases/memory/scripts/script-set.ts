@@ -9,6 +9,8 @@ export interface ScriptSet {
    * that the search gets the rest.
    */
   readonly limitUs?: number;
+  /** Whether they are a user's files, whose values only the script of a finding may show. */
+  readonly redacts?: boolean;
   /** Repeats a kept finding, after which the run ends. Only real servers have such findings. */
   runInstead?(job: ScriptJob): Promise<void>;
 }

@@ -21,7 +21,8 @@ export function scriptsOfRun(
   const { scripts: named, search } = options.caseOverrides;
   const isDefault = named === undefined && isDisposable && search !== 'basic' && isTidbCheckout();
   if (!capabilitiesOf(options.case).searchesMemory) return undefined;
-  const scripts = readScripts(isDefault ? [`${INTEGRATION_TESTS}/t`] : (named ?? []));
+  const scripts =
+    options.sqlScripts ?? readScripts(isDefault ? [`${INTEGRATION_TESTS}/t`] : (named ?? []));
   if (scripts.length === 0) return undefined;
   if (!isDisposable) {
     throw new UsageError(
@@ -34,6 +35,7 @@ export function scriptsOfRun(
       ...script,
       rank: Math.min(...script.files.map(({ name }) => rankOf(name, changed))),
     })),
+    redacts: options.scriptFiles !== undefined,
     ...(isDefault && { limitUs: DEFAULT_SHARE * options.runTimeUs }),
   };
 }

@@ -9,6 +9,7 @@ import { capabilitiesOf } from '../../../cases/index.ts';
 import { compose } from '../../../checker/checker.ts';
 import type { ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../../reports/model/run-report.ts';
+import { redactLine } from '../../../runner/logs/redact-line.ts';
 import type { PhasesResult } from '../../../runner/phases/input-and-result.ts';
 import { withFindings } from '../../../runner/report/render.ts';
 import type { ExplainFailure } from '../../../runner/run/explain-failure.ts';
@@ -93,7 +94,7 @@ function disposalOf(
       if (compose(result.checks).verdict !== 'valid') return result;
       keeper.watch(async () => {
         await cluster.servers.lookAgain?.();
-        return saveIfFailed(cluster, result, saveLate);
+        return saveIfFailed(input, result, saveLate);
       });
       return result;
     };
@@ -122,11 +123,13 @@ function disposalOf(
 }
 
 async function keepingData(
-  { cluster }: RealInput,
+  { cluster, options }: RealInput,
   result: PhasesResult,
   folder: RunFolder,
 ): Promise<PhasesResult> {
   if (compose(result.checks).verdict !== 'invalid') return result;
+  if (options.scriptFiles)
+    return withServers(result, { data: 'not kept, because it has the values of your scripts' });
   const data = cluster.servers.areSeparate
     ? `not kept for several jobs: add ${formatFlags({ jobs: 1 })} to keep it`
     : await cluster.dispose(folder.file(FILES.serverData));
@@ -143,38 +146,41 @@ function withoutUnneededData(result: PhasesResult, folder: RunFolder): PhasesRes
 }
 
 async function keepingCluster(
-  { cluster, observer, options }: RealInput,
+  input: RealInput,
   result: PhasesResult,
   keeper: ClusterKeeper,
   saveLate: SaveLate,
 ): Promise<PhasesResult> {
+  const { observer, options } = input;
   if (!leavesClusterUsable(result)) {
     await keeper.close();
-    return rechecked(cluster, result, (line) => observer.log(line));
+    return rechecked(input, result, (line) => observer.log(line));
   }
-  keeper.keep(options.seed, () => saveIfFailed(cluster, result, saveLate));
+  keeper.keep(options.seed, () => saveIfFailed(input, result, saveLate));
   return result;
 }
 
 /** Saves a second run if the servers have failed since the result, and resolves to whether so. */
 async function saveIfFailed(
-  cluster: RealInput['cluster'],
+  input: RealInput,
   result: PhasesResult,
   saveLate: SaveLate,
 ): Promise<boolean> {
   const lines: LogLine[] = [];
-  const late = rechecked(cluster, result, (line) => lines.push(line));
+  const late = rechecked(input, result, (line) => lines.push(line));
   const hasFailed = compose(late.checks).verdict === 'invalid';
   if (hasFailed) await saveLate(withServers(late, { failedAfterRun: true }), lines);
   return hasFailed;
 }
 
 function rechecked(
-  cluster: RealInput['cluster'],
+  { cluster, options }: RealInput,
   result: PhasesResult,
   log: (line: LogLine) => void,
 ): PhasesResult {
-  cluster.drainLogs((node, line, atUs = cluster.nowUs()) => log({ node, line, atUs }));
+  cluster.drainLogs((node, line, atUs = cluster.nowUs()) =>
+    log({ node, line: options.scriptFiles ? redactLine(line) : line, atUs }),
+  );
   return { ...result, ...result.recheck?.() };
 }
 

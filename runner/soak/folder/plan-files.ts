@@ -30,6 +30,7 @@ export function differenceOf(plan: SoakPlan, other: SoakPlan): string | undefine
     (key) => key !== 'swarm' && JSON.stringify(was[key]) !== JSON.stringify(now[key]),
   );
   if (differs === undefined) return undefined;
+  if (differs === 'scriptFiles') return 'scripts differ';
   return `${differs} is ${JSON.stringify(was[differs])}, not ${JSON.stringify(now[differs])}`;
 }
 

@@ -1,5 +1,6 @@
 /** What a soak saves before its first seed. */
 import type { SituationName } from '../../../rules/situations.ts';
+import type { ScriptChecksum } from '../../settings/options.ts';
 import type { versions } from '../../store/version.ts';
 import type { PlannedScenario } from '../scenarios/planned.ts';
 import type { Swarm } from '../swarm.ts';
@@ -19,6 +20,8 @@ export interface SoakPlan {
   readonly requiredNemeses?: readonly string[];
   /** The keys at the top of the configuration that do not apply to its seeds. */
   readonly leftOut?: readonly string[];
+  /** The scripts that every seed must find unchanged. */
+  readonly scriptFiles?: readonly ScriptChecksum[];
   /** If present, each seed has the plan of its combination; this one has what those share. */
   readonly scenarios?: readonly PlannedScenario[];
 }

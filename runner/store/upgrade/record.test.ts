@@ -3,7 +3,7 @@ import { RECORD } from '../read/record.ts';
 import { RUN_REPORT } from '../read/report.ts';
 
 test.each([RECORD, RUN_REPORT])(
-  'the scripts of format 2 lose their secrets, and are still followed by the search',
+  'the scripts of format 2 are split into statements, and are still followed by the search',
   (format) => {
     const text = "CREATE USER a IDENTIFIED BY 'b';\nSELECT 1;";
     const sqlScripts = [{ name: 'a.sql', database: 'script', text, rank: 0 }];

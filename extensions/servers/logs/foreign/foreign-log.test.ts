@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { alarmOfError } from '../../../../checker/contract/alarms.ts';
 import { crashViolation, panicViolation } from '../../../../checker/contract/panics.ts';
+import { redactError } from '../../../../checker/contract/redact.ts';
 import { quotaEnding } from '../../../../checker/errors/errors.ts';
 import { logOf, SAMPLE_ALARMS } from '../../testing/sample-logs.ts';
 import { ForeignLog } from './foreign-log.ts';
-import { redactError } from './redact.ts';
 
 const SECRET = 'alice4111';
 const OWN = '2097154';

@@ -1,9 +1,9 @@
+import { redactAlarm, redactPanic } from '../../../../checker/contract/redact.ts';
 import type { LogEntry } from '../../../../runner/logs/log-entry.ts';
 import { entryIn } from '../entry-stream.ts';
 import type { LogEvents } from '../log-events.ts';
 import { ServerLog } from '../server-log.ts';
 import { OwnConnections } from './own-connections.ts';
-import { redactAlarm, redactPanic } from './redact.ts';
 
 /**
  * The log of an existing server, which other clients write to as well. Only the entries of

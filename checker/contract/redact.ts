@@ -1,12 +1,13 @@
 /**
- * Removes other people's data from a server's messages. Any part of an error or a panic may quote a
+ * Removes the data of users and of other clients from a server's messages. Any part of an error or a panic may quote a
  * statement or a row, so only the phrases and the stack frames that are listed here remain.
  */
-import { ER } from '../../../../base/error-codes.ts';
-import { alarmOfError } from '../../../../checker/contract/alarms.ts';
-import type { LoggedAlarm, LoggedPanic } from '../../../../checker/contract/execution.ts';
-import { RACING_ACCESS } from '../../../../checker/contract/go-stack.ts';
-import { NO_SPACE, RUNTIME_ERROR } from '../../../../checker/errors/errors.ts';
+import { ER } from '../../base/error-codes.ts';
+import { NO_SPACE, RUNTIME_ERROR } from '../errors/errors.ts';
+import { SYMPTOM_PHRASES } from '../errors/symptoms.ts';
+import { alarmOfError } from './alarms.ts';
+import type { LoggedAlarm, LoggedPanic } from './execution.ts';
+import { RACING_ACCESS } from './go-stack.ts';
 
 export const REDACTED = '[redacted]';
 
@@ -36,8 +37,14 @@ const PHRASES: readonly RegExp[] = [
   new RegExp([...NO_SPACE].join('|')),
   /Query execution was interrupted(?:, maximum statement execution time exceeded)?/,
   // Its clients of TiKV and PD.
-  /context (?:deadline exceeded|canceled)|i\/o timeout|rpc error|connection (?:refused|reset)/,
-  /(?:PD|TiKV) server timeout|[rR]egion (?:is )?unavailable|no available connections/,
+  /context (?:deadline exceeded|canceled)|i\/o timeout|recvLoop/,
+  /(?:PD|TiKV) server timeout|[rR]egion (?:is )?unavailable/,
+  ...SYMPTOM_PHRASES,
+  // The usual errors of a script. A value may hold any text, so only the end can be a name.
+  /^\[\w+:\d+\]|Duplicate entry|for (?:key|column) '[^']*'(?: at row \d+)?$/,
+  /(?:Truncated i|I)ncorrect \w+ value:?|Data (?:too long|truncated)|Out of range value/,
+  /value is out of range|Invalid JSON (?:text:|path)|Table has no partition for value/,
+  /You have an error in your SQL syntax;|line \d+ column \d+ near|a foreign key constraint fails/,
 ];
 
 const ANY_PHRASE = new RegExp(`(${PHRASES.map(({ source }) => source).join('|')})`);
@@ -52,16 +59,19 @@ export function redactText(text: string): string {
     .join('');
 }
 
-/** These errors are raised before a row is read, or have a message without parameters. */
+/** The messages of these errors have only names, or no parameters. */
 const WITHOUT_VALUES: ReadonlySet<number> = new Set([
   ER.DBACCESS_DENIED_ERROR,
   ER.NO_DB_ERROR,
+  ER.BAD_NULL_ERROR,
   ER.BAD_DB_ERROR,
+  ER.TABLE_EXISTS_ERROR,
+  ER.BAD_TABLE_ERROR,
+  ER.WRONG_VALUE_COUNT_ON_ROW,
+  ER.NO_DEFAULT_FOR_FIELD,
   ER.NON_UNIQ_ERROR,
   ER.SERVER_SHUTDOWN,
-  ER.BAD_FIELD_ERROR,
   ER.WRONG_FIELD_WITH_GROUP,
-  ER.PARSE_ERROR,
   ER.NONUNIQ_TABLE,
   ER.INVALID_GROUP_FUNC_USE,
   ER.TABLEACCESS_DENIED_ERROR,
@@ -71,7 +81,6 @@ const WITHOUT_VALUES: ReadonlySet<number> = new Set([
   ER.UNKNOWN_SYSTEM_VARIABLE,
   ER.WRONG_NUMBER_OF_COLUMNS_IN_SELECT,
   ER.SPECIFIC_ACCESS_DENIED_ERROR,
-  ER.NOT_SUPPORTED_YET,
   ER.OPERAND_COLUMNS,
   ER.SUBQUERY_NO_1_ROW,
   ER.SP_DOES_NOT_EXIST,
@@ -85,6 +94,9 @@ const WITHOUT_VALUES: ReadonlySet<number> = new Set([
 export function redactError(error: string): string {
   const [, code, message = ''] = /^(\d+) (.*)/s.exec(error) ?? [];
   if (code === undefined || WITHOUT_VALUES.has(Number(code))) return error;
+  // These name a feature or a column, which may be a setting with its value, or a position.
+  if (Number(code) === ER.NOT_SUPPORTED_YET || Number(code) === ER.BAD_FIELD_ERROR)
+    return `${code} ${message.replace(/(?<= = |: |time zone ).+|(?<=')\d+(?=')/s, REDACTED)}`;
   const redacted = `${code} ${redactText(message)}`;
   const alarm = alarmOfError(error);
   if (alarm === alarmOfError(redacted)) return redacted;
@@ -116,6 +128,13 @@ export function redactStack(stack: string): string {
     return RUST_FRAME.test(line) && /::|\//.test(line) ? [line] : [];
   });
   return kept.join('\n').replace(/^\n/, '');
+}
+
+/** One line of what a process has printed, which may be part of a stack. */
+export function redactOutput(line: string): string {
+  const [, name = '', parameters] = GO_FUNCTION.exec(line) ?? [];
+  if (parameters && name.includes('.')) return `${name}(...)`;
+  return GO_SOURCE.exec(line)?.[0] ?? (redactStack(line) || redactText(line));
 }
 
 /** A message that names a recover site is a constant. Any other may have been formatted. */
