@@ -22,7 +22,7 @@ test.each([
   ['-w bank --concurrency 3n --time-limit 90', 2, /run bank.*--concurrency=15.*--run-time=90s/s],
   ['bank -tidb-server 127.0.0.1:1', 2, /--target=mysql:/],
   ['bank -failpoint.tidb=tikvclient/twoPCShortLockTTL=return', 0, /point txn\.short-ttl$/],
-  ['bank -failpoint.tidb= -replica-read=follower', 0, /^[^\n]*: -failpoint\.tidb$/],
+  ['bank -failpoint.tidb= -replica-read=follower -nemesis=', 0, /^[^\n]*: -failpoint\.tidb$/],
   ['--workload=append', 2, /: npx wavetank run list-append$/],
   ['--workload=table', 2, /unknown case "table": expected one of ledger/],
   ['bank --time-limit=soon --test-count=0', 2, /--run-time=<duration>\n.*--seeds=<a\.\.b>$/],
@@ -32,7 +32,7 @@ test.each([
   ['bank -nemesis=errno_tikv', 2, /makes a disk return errors/],
   ['case:cdc-bank', 2, /Wavetank has no TiCDC$/],
   ['bank -tiflash-replicas=2', 0, /-tiflash-replicas: Wavetank has no TiFlash$/],
-  ['bank -tiflash-replicas=0', 0, /^[^\n]*: -tiflash-replicas$/],
+  ['bank -tiflash-replicas=0 -nemesis=', 0, /^[^\n]*: -tiflash-replicas$/],
 ])('%s exits with %i, and names any equivalent', async (line, exitCode, message) => {
   expect(await plan(line)).toMatchObject({ exitCode, stderr: expect.stringMatching(message) });
 });

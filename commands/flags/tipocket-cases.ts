@@ -13,6 +13,23 @@ const OTHER_NAMES: ReadonlyMap<string, string> = new Map([
 /** `case:ledger`, as in bug reports, and `/bin/ledger`, as in workflows. */
 const TIPOCKET_NAME = /^(?:case:|(?:\.?\/)?bin\/)([\w-]+)$/;
 
+/** The cases that tipocket also has, by their names here. */
+export const TIPOCKET_CASES: readonly string[] = [
+  'ledger',
+  'bank',
+  'bank2',
+  'pbank',
+  'long-fork',
+  'list-append',
+  'rw-register',
+];
+
+/** Whether a word can only be tipocket's name of a case, or begin one. */
+export function isTipocketName(word: string): boolean {
+  const isCase = TIPOCKET_NAME.test(word) && TIPOCKET_CASES.includes(caseNamed(word));
+  return isCase || word === 'tipocket' || word === 'case:';
+}
+
 /** Wavetank's name of a case. A word that is no known spelling is unchanged. */
 export function caseNamed(word: string): string {
   const inTipocket = TIPOCKET_NAME.exec(word)?.[1];

@@ -3,8 +3,12 @@ import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { readArguments } from './arguments.ts';
 
+/** `tipocket-meaning.test.ts` has the commands that lack `-nemesis`. */
 function understood(line: string) {
-  return readArguments(line.split(' '));
+  const [command = '', ...rest] = line.split(' ');
+  const faults = line.includes('-nemesis') ? [] : ['--nemesis=pause'];
+  const { args, ignored } = readArguments([command, ...faults, ...rest]);
+  return { args: args.filter((arg) => !faults.includes(arg)), ignored };
 }
 
 describe('a command line of tipocket', () => {
@@ -141,8 +145,13 @@ describe('a command line of tipocket', () => {
     ],
     ['set global tidb_enable_1pc=maybe', '', /tidb_enable_1pc cannot be set to this value/],
   ])('may prepare the cluster with %s', (sql, flags, note) => {
-    const { args, ignored, notes } = readArguments(['run', 'bank', `-prepare-sql=${sql}`]);
-    expect([args.slice(2).join(' '), ignored]).toEqual([flags, []]);
+    const { args, ignored, notes } = readArguments([
+      'run',
+      'bank',
+      '-nemesis=loss',
+      `-prepare-sql=${sql}`,
+    ]);
+    expect([args.slice(3).join(' '), ignored]).toEqual([flags, []]);
     expect(notes.join('\n')).toMatch(note);
   });
 

@@ -117,6 +117,28 @@ const FOLLOWED_SWITCHES = ['pessimistic', 'read_committed', 'one-pc'];
 /** Switches of Wavetank that Jepsen or tipocket give without a value. */
 const BARE_SWITCHES = ['follower-read', 'async-commit'];
 
+/** Flags that both programs have. */
+const SHARED_FLAGS = [
+  'accounts',
+  'case',
+  'concurrency',
+  'interval',
+  'nemesis',
+  'pd-replicas',
+  'read-lock',
+  'run-time',
+  'tidb-replicas',
+  'tikv-replicas',
+  'txn-mode',
+];
+
+/** Whether an argument is one of tipocket's flags, with its one dash. */
+export function isTipocketFlag(arg: string): boolean {
+  const name = /^-(\w[^=]*)/.exec(arg)?.[1] ?? '';
+  const isListed = [SHARED_FLAGS, SWITCHES, FOLLOWED_SWITCHES].some((all) => all.includes(name));
+  return isListed || WITH_VALUE.has(name) || COMPONENT_FLAG.test(name);
+}
+
 /** Removes tipocket's own flags from a command line whose flags have two dashes. */
 export function withoutTipocketFlags(given: readonly string[]): Translated {
   const end = given.includes('--') ? given.indexOf('--') : given.length;

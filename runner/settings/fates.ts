@@ -58,7 +58,7 @@ export function rejectUnsupported(target: RunTarget, settings: Settings): void {
 export function refusalOf(tested: Tested, name: SettingName, value: unknown): string | undefined {
   const { case: caseName, target, application } = tested;
   const hasScale = target.isSimulated || capabilitiesOf(caseName).verifiesTransfers;
-  if (name === 'scaleDenominator' && !hasScale)
+  if (name === 'scaleDenominator' && !hasScale && value !== 1)
     return 'on real servers only the ledger has a scale: leave it out';
   return refusalByCase(caseName, name, application) ?? refusalByTarget(target, name, value);
 }
