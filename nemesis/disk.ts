@@ -2,7 +2,7 @@
 
 import { SECOND_US } from '../base/time-units.ts';
 import { nodesOfKind, oneOf, someOf } from './faults/targets.ts';
-import type { AddedEntry, FaultOfRound, Occasion } from './nemesis.ts';
+import type { FaultOfRound, NemesisEntry, Occasion } from './nemesis.ts';
 import {
   between,
   faultBetween,
@@ -19,7 +19,6 @@ const STALL_US = SECOND_US;
 export const DISK_FAULTS = {
   // A sync takes 5 ms to 50 ms instead of 0.25 ms.
   slow_disk: {
-    generatorVersion: 1,
     summary: 'one store or PD member syncs 20 to 200 times slower for 60 to 179 s',
     generate(occasion) {
       const target = nodeWithDisk(occasion);
@@ -29,7 +28,6 @@ export const DISK_FAULTS = {
   },
   // Like a disk whose controller resets.
   stall_disk: {
-    generatorVersion: 1,
     summary: 'one store or PD member cannot sync at all for 1 to 30 s',
     generate(occasion) {
       const spec = { fault: 'stall_disk', target: nodeWithDisk(occasion) };
@@ -39,7 +37,6 @@ export const DISK_FAULTS = {
   // The disk stalls first, so that there are unsynced writes to lose. None may have been
   // acknowledged.
   lost_unsynced: {
-    generatorVersion: 1,
     summary:
       'stall the disk of one store or PD member, then cut its power: unsynced writes are lost',
     generate(occasion) {
@@ -52,7 +49,6 @@ export const DISK_FAULTS = {
   // leader on the healthy disk may be the only one with entries that it believes a quorum has. The
   // duration runs from the power cut until the process serves again.
   power_cut: {
-    generatorVersion: 1,
     summary: 'stall the disks of all stores but one, then cut the power of all for 20 to 60 s',
     generate({ random, topology, startUs }) {
       const stores = nodesOfKind(topology, 'tikv');
@@ -63,7 +59,7 @@ export const DISK_FAULTS = {
       return withRest(untilTheLast([...stalls, ...cuts]));
     },
   },
-} satisfies Record<string, AddedEntry>;
+} satisfies Record<string, NemesisEntry>;
 
 function nodeWithDisk({ random, topology }: Occasion): string {
   return oneOf(random, nodesOfKind(topology, 'tikv', 'pd')).name;

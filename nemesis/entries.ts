@@ -3,7 +3,7 @@
 import { CLOCK_SKEWS } from './clock-skew.ts';
 import { DISK_FAULTS } from './disk.ts';
 import { ADDED_SHUFFLES, SHUFFLES } from './leader-shuffle.ts';
-import type { AddedEntry, SoakNemesis } from './nemesis.ts';
+import type { Nemesis, NemesisEntry } from './nemesis.ts';
 import { ADDED_NETWORK_FAULTS, NETWORK_FAULTS } from './network.ts';
 import { PAUSE } from './pause.ts';
 import { KILLS } from './random-kill.ts';
@@ -26,15 +26,14 @@ const ADDITIONS = {
   ...DISK_FAULTS,
   ...ADDED_SHUFFLES,
   [ROLLING_RESTART]: ROLLING_RESTART_ENTRY,
-} satisfies Record<string, AddedEntry>;
+} satisfies Record<string, NemesisEntry>;
 
 /** The nemeses from which `storm` and `mix` are composed. */
 export const ENTRIES = { ...TIPOCKET_NEMESES, ...ADDITIONS };
 
 export type EntryName = keyof typeof ENTRIES;
 
-/** All of tipocket's were in the first generator. */
-export function nemesisOf(name: EntryName): SoakNemesis {
+export function nemesisOf(name: EntryName): Nemesis {
   const origin = name in TIPOCKET_NEMESES ? 'tipocket' : 'wavetank';
-  return { name, origin, generatorVersion: 1, ...ENTRIES[name] };
+  return { name, origin, ...ENTRIES[name] };
 }

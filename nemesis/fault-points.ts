@@ -8,7 +8,7 @@ import {
 } from '../cluster/shared/fault-points.ts';
 import { oneOf } from './faults/targets.ts';
 import { type CommitInterruption, HOLD_US, interrupting, interruptionsOf } from './held-commits.ts';
-import type { FaultOfRound, Occasion, RandomSource, SoakNemesis } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, Occasion, RandomSource } from './nemesis.ts';
 import { isOffered } from './plan/offers.ts';
 import { between, type FaultSpec, faultBetween, MS_US } from './plan/round.ts';
 
@@ -43,10 +43,9 @@ const BLOCKING_US = SECOND_US;
  * that they coincide, and so that liveness invariants apply outside of it. The transaction client
  * is disrupted most often, because it has the most paths that no other nemesis aims at.
  */
-export const FAULT_POINT_NEMESIS: SoakNemesis = {
+export const FAULT_POINT_NEMESIS: Nemesis = {
   name: 'fault_points',
   origin: 'wavetank',
-  generatorVersion: 3,
   summary:
     'turn on a random subset of the fault points in the code for up to 5 min, beside all other nemeses',
   isBackground: true,

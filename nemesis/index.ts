@@ -4,7 +4,7 @@ import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { JEPSEN_NEMESES } from './jepsen.ts';
 import { LONG_WAIT_NEMESIS } from './long-waits.ts';
 import { MIX_NEMESIS } from './mix.ts';
-import type { Nemesis, SoakNemesis } from './nemesis.ts';
+import type { Nemesis } from './nemesis.ts';
 import { SCHEMA_NEMESIS } from './schema-changes.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { stormOf } from './storm.ts';
@@ -64,7 +64,7 @@ const STORM_PARTS: readonly EntryName[][] = [
 const STORM_BACKGROUND: readonly EntryName[] = ['huge_skews', 'duplicate', 'reorder', 'reset'];
 
 /** The nemeses that a soak draws from: tipocket's, then this project's. */
-export const NEMESES: readonly SoakNemesis[] = [
+export const NEMESES: readonly Nemesis[] = [
   ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
   stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
   FAULT_POINT_NEMESIS,

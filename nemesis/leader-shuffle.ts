@@ -3,7 +3,7 @@
 import { SECOND_US } from '../base/time-units.ts';
 import { REGION_OPERATIONS } from './faults/fault-kinds.ts';
 import { oneOf } from './faults/targets.ts';
-import type { AddedEntry, NemesisEntry, RandomSource } from './nemesis.ts';
+import type { NemesisEntry, RandomSource } from './nemesis.ts';
 import { type FaultSpec, FIVE_MINUTES_US, faultBetween, PICKS, roundOf } from './plan/round.ts';
 
 /** Those of tipocket. */
@@ -23,7 +23,6 @@ export const SHUFFLES = {
 export const ADDED_SHUFFLES = {
   // `leader-shuffle` works on the first region, which usually has none of the clients' rows.
   'region-shuffle': {
-    generatorVersion: 2,
     summary:
       '16 operations on random regions within 4 s (transfer leader, move peer, merge, split), then rest',
     generate({ random, startUs }) {
@@ -36,7 +35,7 @@ export const ADDED_SHUFFLES = {
       return { faults, untilUs: startUs + 30 * SECOND_US };
     },
   },
-} satisfies Record<string, AddedEntry>;
+} satisfies Record<string, NemesisEntry>;
 
 /**
  * These schedulers work against the balancers, so leaders, peers and region boundaries keep

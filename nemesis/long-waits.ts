@@ -11,7 +11,7 @@ import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
 import { REGION_OPERATIONS } from './faults/fault-kinds.ts';
 import { nodesOfKind, oneOf, someOf, type TargetKind } from './faults/targets.ts';
 import { REGION_LEADER, THERE } from './faults/trigger-events.ts';
-import type { FaultOfRound, Occasion, SoakNemesis } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
 import { between, type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 
 export const TIMERS_US = [
@@ -55,10 +55,9 @@ const BACKGROUND_POINTS = DISRUPTIVE_POINTS.filter((name) =>
 const MAX_CHANGES = 8;
 const CHANGE_US = 200 * MS_US;
 
-export const LONG_WAIT_NEMESIS: SoakNemesis = {
+export const LONG_WAIT_NEMESIS: Nemesis = {
   name: 'long_waits',
   origin: 'wavetank',
-  generatorVersion: 6,
   summary:
     'at an event, stall a node, a component or some fault points for longer than a timer of 3 s to 10 min, and change regions meanwhile',
   isBackground: true,

@@ -56,19 +56,8 @@ export interface Nemesis {
   generate(occasion: Occasion): Round;
 }
 
-/** A nemesis that soaks select. */
-export interface SoakNemesis extends Nemesis {
-  /**
-   * The first version of the soak's generator that selects it. A stored soak of an earlier version
-   * is recognized without it. A new nemesis takes the number after `GENERATOR_VERSION`.
-   */
-  readonly generatorVersion: number;
-}
-
 /** An entry of a table of nemeses: its key is the name. */
 export type NemesisEntry = Omit<Nemesis, 'name' | 'origin'>;
-
-export type AddedEntry = Omit<SoakNemesis, 'name' | 'origin'>;
 
 /** A nemesis as its author writes it. */
 export type NemesisDefinition = Omit<Nemesis, 'origin' | 'awaitsOwnEvents'>;

@@ -1,7 +1,7 @@
 /** Nemeses that partition the network, or lose, delay, duplicate and reorder its packets. */
 
 import { oneOf, someOf } from './faults/targets.ts';
-import type { AddedEntry, FaultOfRound, Nemesis, NemesisEntry } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, NemesisEntry } from './nemesis.ts';
 import {
   between,
   type FaultSpec,
@@ -46,14 +46,12 @@ export const NETWORK_FAULTS = {
 
 export const ADDED_NETWORK_FAULTS = {
   partition_one_way: {
-    generatorVersion: 1,
     summary: 'partition one node in one direction only (inbound or outbound) for 60 to 179 s',
     generate: (occasion) =>
       onOneNode(occasion, 'partition', { direction: oneOf(occasion.random, ['in', 'out']) }),
   },
   // From Jepsen: quorums overlap in a single node, and a leader in each half counts on that node.
   bridge: {
-    generatorVersion: 1,
     summary: 'partition the cluster into halves that only one node connects, for 60 to 179 s',
     generate(occasion) {
       const names = occasion.topology.nodes.map(({ name }) => name);
@@ -66,7 +64,6 @@ export const ADDED_NETWORK_FAULTS = {
   },
   // A clog may be shorter or longer than the keep-alive timeout of 13 s.
   clog: {
-    generatorVersion: 1,
     summary: 'repeatedly hold all traffic of one node for up to 20 s, then release it in order',
     generate({ random, topology, startUs }) {
       const target = oneOf(random, topology.nodes).name;
@@ -82,7 +79,6 @@ export const ADDED_NETWORK_FAULTS = {
   },
   // From FoundationDB: the set of connected nodes keeps changing.
   swizzle: {
-    generatorVersion: 1,
     summary: 'clog several nodes one after the other, then release them in a different order',
     generate({ random, topology: { nodes }, startUs }) {
       let us = startUs;
@@ -100,13 +96,11 @@ export const ADDED_NETWORK_FAULTS = {
   },
   // Affects one-way messages only.
   reorder: {
-    generatorVersion: 1,
     summary: 'reorder 40 % of the one-way messages between nodes for 60 to 179 s',
     generate: netem('reorder', { percent: 40, correlation: 25 }),
   },
   // Its messages are out of date by the time they arrive.
   far_node: {
-    generatorVersion: 2,
     summary: 'delay the packets of one node by up to about 1 s, for 60 to 179 s',
     generate(occasion) {
       const { random } = occasion;
@@ -118,12 +112,11 @@ export const ADDED_NETWORK_FAULTS = {
   // Connections break although both ends are alive, so a request is executed but its response is
   // lost.
   reset: {
-    generatorVersion: 2,
     summary: 'reset 1 to 30 % of the requests and responses of one node for 60 to 179 s',
     generate: (occasion) =>
       onOneNode(occasion, 'reset', { percent: between(occasion.random, 1, 31), correlation: 0 }),
   },
-} satisfies Record<string, AddedEntry>;
+} satisfies Record<string, NemesisEntry>;
 
 /** Affects the packets that every node sends, including those to the client machine. */
 function netem(fault: string, parameters: FaultSpec['parameters']): Nemesis['generate'] {

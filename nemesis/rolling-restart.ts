@@ -1,7 +1,7 @@
 /** The restart of `tiup cluster reload` and `upgrade`. Source: TiUP `operation/upgrade.go`. */
 import { SECOND_US } from '../base/time-units.ts';
 import { nodesOfKind, type Topology } from './faults/targets.ts';
-import type { AddedEntry } from './nemesis.ts';
+import type { NemesisEntry } from './nemesis.ts';
 import { paceOf } from './pace.ts';
 import { type FaultSpec, faultBetween, withRest } from './plan/round.ts';
 
@@ -10,8 +10,7 @@ export const ROLLING_RESTART = 'rolling_restart';
 /** Each restart waits for the one before it, so the planned times only give their order. */
 const STEP_US = SECOND_US;
 
-export const ROLLING_RESTART_ENTRY: AddedEntry = {
-  generatorVersion: 8,
+export const ROLLING_RESTART_ENTRY: NemesisEntry = {
   summary:
     'restart PD, TiKV and TiDB one node at a time, as TiUP does, with leader eviction and SIGTERM',
   generate({ topology, startUs }) {

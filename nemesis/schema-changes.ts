@@ -2,7 +2,7 @@ import { SECOND_US } from '../base/time-units.ts';
 import type { PlannedFault } from './faults/fault.ts';
 import { SCHEMA_CHANGES, SIMULATED_CHANGES } from './faults/fault-kinds.ts';
 import { ANY_SIZE, DDL_OWNER, nodesOfKind, oneOf, someOf } from './faults/targets.ts';
-import type { FaultOfRound, Occasion, Round, SoakNemesis } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, Occasion, Round } from './nemesis.ts';
 import { isOffered } from './plan/offers.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 
@@ -29,10 +29,9 @@ const ON_PD_LEADER: FaultSpec = { fault: 'kill', target: 'pd-leader' };
 /** Seconds of a real turn. Each outage is long enough for an election, and no longer. */
 const REAL_OUTAGES = { owner: [5, 25], store: [4, 16], pdLeader: [8, 14] } as const;
 
-export const SCHEMA_NEMESIS: SoakNemesis = {
+export const SCHEMA_NEMESIS: Nemesis = {
   name: 'schema_changes',
   origin: 'wavetank',
-  generatorVersion: 7,
   summary:
     "beside the other nemeses, change indexes, columns and partitions of the case's table, and kill, pause or partition the DDL owner; on real servers a backfill also loses a store and PD's leader",
   isBackground: true,

@@ -20,7 +20,7 @@ import { pointFault } from './fault-points.ts';
 import type { UncheckedFault } from './faults/fault.ts';
 import { oneOf, someOf } from './faults/targets.ts';
 import { REGION_LEADER, THERE } from './faults/trigger-events.ts';
-import type { FaultOfRound, RandomSource, SoakNemesis } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './plan/round.ts';
 import { CHANGE_PAIRS, regionChanges } from './region-changes.ts';
 
@@ -133,10 +133,9 @@ const SECOND_PAIRS = [...SUSPENSIONS, ...PATHS, ...LATE_MESSAGES].flatMap((event
 /** Every pair that the nemesis generates. */
 export const FAULT_PAIRS: readonly string[] = [...new Set([...SECOND_PAIRS, ...CHANGE_PAIRS])];
 
-export const SEQUENCE_NEMESIS: SoakNemesis = {
+export const SEQUENCE_NEMESIS: Nemesis = {
   name: 'fault_sequences',
   origin: 'wavetank',
-  generatorVersion: 4,
   summary:
     'wait for rare paths, waits and late messages, and aim a second fault at their node or region; beside all other nemeses',
   isBackground: true,

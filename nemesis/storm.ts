@@ -4,7 +4,7 @@ import type { AwaitedEvent } from './faults/fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './faults/fault-kinds.ts';
 import { nodesOfKind, someOf, type Topology } from './faults/targets.ts';
 import { THERE } from './faults/trigger-events.ts';
-import type { FaultOfRound, Nemesis, RandomSource, SoakNemesis } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { repeatedTooEarly } from './plan/plan-problems.ts';
 import { BRIEF_US, compressed, logUniform, withRest } from './plan/round.ts';
 
@@ -33,14 +33,10 @@ const REPEATS = 8;
  * @param background each of these is active throughout one storm in three, such as clock skew or a
  *   link that loses responses
  */
-export function stormOf(
-  candidates: readonly Nemesis[],
-  background: readonly Nemesis[],
-): SoakNemesis {
+export function stormOf(candidates: readonly Nemesis[], background: readonly Nemesis[]): Nemesis {
   return {
     name: 'storm',
     origin: 'wavetank',
-    generatorVersion: 2,
     summary:
       'up to 32 rounds of up to 4 other nemeses within 4 to 128 s, each compressed to between 10 ms and ' +
       '32 s; some wait for an event, such as a commit, and hit its node; then rest 60 s',

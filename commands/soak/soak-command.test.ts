@@ -161,8 +161,7 @@ describe('the plan of a soak', () => {
 
   test('of a 0.1.0 folder is unchanged when it is resumed, which takes --resume', async () => {
     const place = join(folder, 'old');
-    const first = NEMESES.filter(({ generatorVersion }) => generatorVersion === 1);
-    const nemeses = first.map(({ name }) => name);
+    const nemeses = ['random_kill', 'partition_one', 'pause'];
     const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
     const plan = { case: 'ledger', swarm, checkDeterminism: false };
     const old = SoakFolder.create(folder, place, plan, '1..3');

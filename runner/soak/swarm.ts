@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { findNemesis, NEMESES } from '../../nemesis/index.ts';
+import { findNemesis } from '../../nemesis/index.ts';
 import type { PlanStep } from '../../nemesis/plan/nemesis-span.ts';
 import { SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
@@ -95,11 +95,8 @@ export interface Swarm {
   readonly generatorVersion?: number;
 }
 
-/** The generator version of new soaks. A new nemesis raises it by its own declaration. */
-export const GENERATOR_VERSION: number = Math.max(
-  11,
-  ...NEMESES.map(({ generatorVersion }) => generatorVersion),
-);
+/** The generator version of new soaks. */
+export const GENERATOR_VERSION: number = 11;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [
