@@ -2,6 +2,7 @@
 
 import { isRuleId, RULES } from './catalogue/index.ts';
 import { type Harm, harmsData } from './harm.ts';
+import type { FindingKind } from './identity.ts';
 import type { RuleDeclaration } from './rule.ts';
 
 /** A violation, or a summary of several that did the same harm. */
@@ -9,6 +10,7 @@ export interface Harmful {
   readonly harm: Harm;
   readonly rule: string;
   readonly site?: string | undefined;
+  readonly finding?: { readonly kind: FindingKind } | undefined;
   /** Of a summary: the rules of all its violations. */
   readonly rules?: readonly string[];
   readonly isExpected?: boolean | undefined;
@@ -22,6 +24,12 @@ const NOUNS: Readonly<Record<Harm, string>> = {
   'no progress': 'no progress',
   leak: 'a leak',
   'broken rule': 'a broken internal rule',
+};
+
+/** The findings that can do less harm than their rule declares. */
+const NOUN_OF_KIND: Readonly<Partial<Record<FindingKind, string>>> = {
+  'data race': 'a data race',
+  'wrong error': 'a wrong error',
 };
 
 /**
@@ -40,10 +48,12 @@ export function describeHarm(harmful: Harmful, label?: string): string {
 }
 
 /** The evidence of a violation may show another harm than the one that its rule names. */
-function nounOf({ harm, rule: first, site = '', rules = [first] }: Harmful): string {
+function nounOf({ harm, rule: first, site = '', finding, rules = [first] }: Harmful): string {
   const nouns = rules.map((rule) => {
     const declared: RuleDeclaration | undefined = isRuleId(rule) ? RULES[rule] : undefined;
-    if (declared?.harm !== harm) return NOUNS[harm];
+    const ofKind =
+      rule === first && harm === 'broken rule' && finding && NOUN_OF_KIND[finding.kind];
+    if (declared?.harm !== harm) return ofKind || NOUNS[harm];
     const { harmName = NOUNS[harm], harmNameOfSite = {} } = declared;
     const ofSite = rule === first && Object.hasOwn(harmNameOfSite, site) && harmNameOfSite[site];
     return ofSite || harmName;

@@ -49,12 +49,13 @@ export function harmsOf(
     .sort(worstHarmFirst);
   const alike = groupBy(harmful, ({ harm, isExpected }) => `${harm} ${isExpected}`);
   return [...alike.values()].map((same) => {
-    const [{ harm, rule, site, cause, seed, runDir, isExpected, affected }] = same;
+    const [{ harm, rule, site, finding, cause, seed, runDir, isExpected, affected }] = same;
     const seeds = [...new Set(same.flatMap((one) => one.seed ?? []))];
     return {
       harm: harm as Harm,
       rule,
       ...(site !== undefined && { site }),
+      ...(finding && { finding }),
       cause,
       ...(seed !== undefined && { seed }),
       ...(runDir && { runDir }),

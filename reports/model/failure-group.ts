@@ -53,7 +53,8 @@ export interface FailureGroup extends FailureAdvice {
 }
 
 /** One harm of a run, a failure or a soak, with its worst violation. */
-export interface HarmSummary extends Pick<Violation, 'rule' | 'site' | 'cause' | 'isExpected'> {
+export interface HarmSummary
+  extends Pick<Violation, 'rule' | 'site' | 'finding' | 'cause' | 'isExpected'> {
   /** What happened to the users of the database. */
   readonly harm: Harm;
   /** The seed of that violation; absent if an earlier release did not record it. */

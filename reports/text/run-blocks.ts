@@ -50,8 +50,8 @@ function blockOf(
   worst: Pick<Violation, 'cause'> & Partial<Violation>,
   closest: string,
 ): FailureBlock {
-  const { harm, rule = '', site } = worst;
-  const title = harm ? describeHarm({ harm, rule, site }) : 'a failure';
+  const { harm, rule = '' } = worst;
+  const title = harm ? describeHarm({ ...worst, harm, rule }) : 'a failure';
   const place = worst.atUs === undefined ? '' : `at ${clockMs(worst.atUs)}`;
   return { ...tell(worst, closest), verdict: 'invalid', title, place };
 }

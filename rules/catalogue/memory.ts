@@ -16,38 +16,46 @@ export const QUOTA_RULES = declareRules(
       text: 'a statement must be throttled, then spill to disk, and only then be cancelled',
       unit: 'pressured statement',
       subject: 'action-order',
+      harmName: 'a wrong reaction to a quota',
     },
     'quota.order.no-action': {
       text: 'an action must be in effect whenever a statement allocates above its quota',
       unit: 'quota breach',
+      harmName: 'an ignored quota',
     },
     'quota.order.after-cancel': {
       text: 'a cancelled statement must not be throttled or spilled again',
       unit: 'cancellation',
+      harmName: 'a wrong reaction to a quota',
     },
     'quota.order.rate-limit': {
       text: 'the rate limit must throttle only active readers, and leave their last token to the next action',
       unit: 'action',
+      harmName: 'a wrong reaction to a quota',
     },
     'quota.order.log': {
       text: 'with the OOM action LOG, a statement above its quota must be logged instead of cancelled',
       unit: 'logged statement',
+      harmName: 'a wrong reaction to a quota',
     },
     'quota.order.cancel-last': {
       text: 'a statement must be cancelled only after the milder actions were tried',
       unit: 'cancellation',
+      harmName: 'a needless cancellation',
     },
     'quota.overshoot': {
       text: 'a statement at its quota must run the quota actions before it allocates again',
       when: 'event',
       unit: 'quota breach',
       subject: 'quota-overshoot',
+      harmName: 'an ignored quota',
     },
     'quota.clean-cancel': {
       text: 'a cancelled statement must return the right error and keep its transaction open',
       skips: 'a fault explains how it ended',
       unit: 'cancellation',
       subject: 'cancelled-session',
+      harmName: 'a wrong error',
     },
     'quota.no-leak': {
       text: 'a statement must leak no file or request, and must spill only when an action requests it',
@@ -67,6 +75,7 @@ export const QUOTA_RULES = declareRules(
     'quota.no-leak.spill': {
       text: 'rows must be spilled only while a spill action is in effect',
       unit: 'spilling statement',
+      harmName: 'a needless spill',
     },
     'quota.audit': {
       text: 'operators must track exactly the memory that they hold, and it must count against the quota',
@@ -84,6 +93,7 @@ export const QUOTA_RULES = declareRules(
       text: 'every tracker must be attached, and each total must be the sum of its parts',
       unit: 'tracker',
       when: 'event',
+      harmName: 'wrongly tracked memory',
     },
     'quota.audit.chain': {
       text: 'a statement must have its own quota and all its actions, the mildest first',
@@ -111,57 +121,69 @@ export const QUOTA_RULES = declareRules(
       text: 'a statement must not be cancelled if spilling to disk could have saved it',
       unit: 'cancellation',
       subject: 'needless-cancel',
+      harmName: 'a needless cancellation',
     },
     'quota.tmp-storage': {
       text: 'a statement must stop writing temporary files once the node reaches tmp-storage-quota',
       unit: 'disk quota breach',
       subject: 'tmp-storage-limit',
+      harmName: 'an ignored limit of temporary storage',
     },
     'quota.server-limit': {
       text: 'a node above its memory limit must cancel its largest sessions, one at a time',
       unit: 'server limit breach',
       subject: 'server-limit',
+      harmName: "a wrong reaction to the server's limit",
     },
     'quota.server-limit.reaction': {
       text: 'a node must kill a session within 1 s if it is above its memory limit, and only then',
       unit: 'server limit breach',
+      harmName: "a wrong reaction to the server's limit",
     },
     'quota.server-limit.victim': {
       text: 'the victim must be the largest eligible session, one at a time',
       unit: 'victim',
+      harmName: "a wrong victim of the server's limit",
     },
     'quota.server-limit.kill': {
       text: 'a killed session must stop growing and receive the right error',
       unit: 'victim',
       skips: 'its node was killed first, or it was only logged, as v6.5 does with the action LOG',
+      harmName: "a wrong reaction to the server's limit",
     },
     'quota.gc-trigger': {
       text: "near tidb_server_memory_limit_gc_trigger, a node must raise Go's memory limit at most once a minute",
       unit: 'rise of GC_TOTAL',
       subject: 'gc-trigger',
+      harmName: 'a mistimed garbage collection',
     },
     'quota.alarm': {
       text: 'a node above tidb_memory_usage_alarm_ratio must raise an alarm, and record its state',
       unit: 'alarm',
       subject: 'memory-alarm',
+      harmName: 'a wrong memory alarm',
     },
     'quota.alarm.timing': {
       text: 'an alarm must come only above its threshold, and again after a minute or a tenth more memory',
       unit: 'alarm',
+      harmName: 'a wrong memory alarm',
     },
     'quota.alarm.records': {
       text: 'a record must have the running statements, the heap and the goroutines, and only the newest may be kept',
       unit: 'alarm',
+      harmName: 'a wrong memory alarm',
     },
     'quota.memory-usage': {
       text: 'MEMORY_USAGE must count every killed session, and its peak must be at least the heap at any kill',
       unit: 'reading',
       subject: 'memory-usage',
+      harmName: 'wrong memory statistics',
     },
     'quota.ops-history': {
       text: 'MEMORY_USAGE_OPS_HISTORY must list the latest 50 kills, with the figures of the log',
       unit: 'reading',
       subject: 'ops-history',
+      harmName: 'wrong memory statistics',
     },
   },
 );
@@ -192,6 +214,7 @@ export const CLIENT_QUOTA_RULES = declareRules(
       skips: 'the server did not report its peak, or throttling allowed it',
       unit: 'result',
       subject: 'quota-overshoot',
+      harmName: 'excess memory',
     },
     'quota.no-leak.files': {
       text: 'a statement must leave no temporary file behind',

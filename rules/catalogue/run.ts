@@ -58,6 +58,7 @@ export const RUN_RULES = declareRules(
       text: 'every fault must be observed to end after it was healed',
       unit: 'injection',
       subject: 'faults',
+      harmName: 'a fault that did not heal',
     },
     'statements.responses': {
       text: 'each built-in statement must get one of the results or errors that are possible for it',
