@@ -25,6 +25,9 @@ export function formatRows(rows: number): string {
 
 const UNITS = ['bytes', 'KiB', 'MiB', 'GiB', 'TiB'];
 
+/** The memory of the machine of a simulated TiDB node, at full size. */
+export const SIMULATED_MACHINE_BYTES = 16 * 2 ** 30;
+
 /** `1 GiB`, `1.5 GiB`, `300 KiB`: a size that is known, such as a quota. */
 export function formatBytes(bytes: number): string {
   return inUnit(bytes, 1024, (value) => Number(value.toFixed(1)));

@@ -22,7 +22,7 @@ export interface LedgerOptions extends TableOptions {
   readonly concurrency: number;
   /** Pause between the end of one verification and the start of the next, in µs. */
   readonly intervalUs: number;
-  /** Whether a verification that a memory limit ends fails the run, as it does in tipocket. */
+  /** Whether a verification that a memory limit ends fails the run. */
   readonly onCancel: 'continue' | 'fail';
   /** Value of the global `tidb_txn_mode`. */
   readonly txnMode: TxnMode;

@@ -21,6 +21,8 @@ export interface PressureAction {
   readonly reason: 'quota' | 'soft limit' | 'forced' | 'server limit' | 'storage limit';
   /** The operator that spilled, if that is known. */
   readonly operator?: string | undefined;
+  /** Only of a kill on a simulated node: the limit of that node. */
+  readonly limitBytes?: number;
 }
 
 /**

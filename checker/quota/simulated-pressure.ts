@@ -82,7 +82,13 @@ function actionsOf(statement: Episode, kill: PickEvent | undefined): PressureAct
       ({ isDeferred, operator }) => !isDeferred || (operator && deferredSpills?.has(operator)),
     )
     .flatMap(actionOf);
-  if (kill) actions.push({ atUs: kill.atUs, action: 'kill', reason: 'server limit' });
+  if (kill)
+    actions.push({
+      atUs: kill.atUs,
+      action: 'kill',
+      reason: 'server limit',
+      limitBytes: kill.limit,
+    });
   if (isOutOfSpace(errorText))
     actions.push({ atUs: endedUs, action: 'full storage', reason: 'storage limit' });
   // An operator that cannot spill any further ends its statement without TiDB's action.

@@ -6,7 +6,13 @@
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
 import { countNames } from '../counters.ts';
 import { type Histogram, histogramOf } from '../histogram.ts';
-import { endingOfRecord, type PressureEnding, type PressureRecord } from './pressure-record.ts';
+import {
+  endingOfRecord,
+  firstAction,
+  isBreach,
+  type PressureEnding,
+  type PressureRecord,
+} from './pressure-record.ts';
 
 /** `killed`: by the server's limit, below its own quota. */
 export type SizeEnding = 'completed' | 'spilled' | 'cancelled' | 'panicked' | 'killed';
@@ -38,6 +44,8 @@ export type SizeCounters = {
   readonly scale: Histogram;
   /** Runs, by each quota that their verifications had; 0: none. */
   readonly quotaBytes: Histogram;
+  /** Runs, by each limit of a simulated server that ended a verification below its quota. */
+  readonly serverLimitBytes?: Histogram;
   /** Runs, by their highest peak. */
   readonly peakBytes: Histogram;
   /** Runs, by the smallest and the largest table that they verified. */
@@ -94,6 +102,9 @@ export function countSizes(facts: SizeFacts): SizeCounters | undefined {
   const [first, last] = [all[0], all.at(-1)];
   if (first === undefined || last === undefined) return undefined;
   const quotas = new Set(all.map(({ quotaBytes }) => String(quotaBytes * scale)));
+  const limits = all.flatMap(
+    (one) => (!isBreach(one) && firstAction(one, 'kill')?.limitBytes) || [],
+  );
   const peak = all.reduce((most, { peakBytes = 0 }) => Math.max(most, peakBytes), 0);
   const hasGrown = quotas.size === 1 && last.rows >= LEAST_GROWTH * first.rows;
   return {
@@ -101,6 +112,9 @@ export function countSizes(facts: SizeFacts): SizeCounters | undefined {
     requested: Number(facts.isRequested),
     scale: { [scale]: 1 },
     quotaBytes: countNames(quotas),
+    ...(limits.length > 0 && {
+      serverLimitBytes: countNames(new Set(limits.map((bytes) => String(bytes * scale)))),
+    }),
     peakBytes: histogramOf(peak > 0 ? [peak * scale] : []),
     fewestRows: rowsOf(first),
     mostRows: rowsOf(last),

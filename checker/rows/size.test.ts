@@ -35,7 +35,10 @@ function sizesOf(letters: string, addedRows = 500, quotaBytes = MIB): SizeCounte
       peakBytes: outcome === 'completed' ? 0.44 * MIB : 1.17 * MIB,
       breachUs: outcome === 'completed' || letter === 'k' ? undefined : fromUs,
       rows: 1000 + addedRows * i,
-      actions: letter === 'k' ? [{ atUs: fromUs, action: 'kill', reason: 'server limit' }] : [],
+      actions:
+        letter === 'k'
+          ? [{ atUs: fromUs, action: 'kill', reason: 'server limit', limitBytes: 12.8 * MIB }]
+          : [],
       hasSpilled: outcome === 'spilled',
       outcome,
     };
@@ -45,6 +48,7 @@ function sizesOf(letters: string, addedRows = 500, quotaBytes = MIB): SizeCounte
 }
 
 const BOTH = `${QUERY} spills from about 3 million rows, and is cancelled from about 6 million ${FACTS}.`;
+const LIMIT = expect.stringMatching(/ 12\.8 GiB.* 16 GiB.*--server-memory-limit/);
 
 test.each([
   ['a steady growth', '....sssssscccc', [BOTH]],
@@ -68,7 +72,7 @@ test.each([
   [
     'steady kills',
     '....kkk',
-    [`${QUERY} is killed by the server's limit from about 3 million rows ${FACTS}.`],
+    [`${QUERY} is killed by the server's limit from about 3 million rows ${FACTS}.`, LIMIT],
   ],
   ['few spills before the cancellations', '....ssccc', [BOTH.replace('6 million', '4 million')]],
   ['no spill', '....ppp', [`${QUERY} panics from about 3 million rows ${FACTS}.`]],
@@ -90,6 +94,12 @@ test('a table that does not grow has no threshold, but endings and a peak', () =
     peak: '1.2 GiB',
   });
   expect(summarizeSize(sizesOf('..i', 1))).toEqual({ verification: 'completed', peak: '450 MiB' });
+});
+
+test('a kill names the limit, also at one size and in a soak of different quotas', () => {
+  expect(describeSize(sizesOf('k', 1))).toContainEqual(LIMIT);
+  const seeds = addCounters([sizesOf('k', 1), sizesOf('.', 1, 2 * MIB)]) as SizeCounters;
+  expect(describeSize(seeds, 2)).toContainEqual(LIMIT);
 });
 
 test('a query that always fits has a row only if the user gave the size of its table', () => {

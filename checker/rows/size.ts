@@ -1,5 +1,11 @@
 import { count } from '../../base/counted.ts';
-import { formatBytes, formatRoughBytes, formatRows, roughly } from '../../base/full-size.ts';
+import {
+  formatBytes,
+  formatRoughBytes,
+  formatRows,
+  roughly,
+  SIMULATED_MACHINE_BYTES,
+} from '../../base/full-size.ts';
 import { totalOf } from '../counters.ts';
 import type { Histogram } from '../histogram.ts';
 import { describeEndings, formatTimes } from '../quota/pressure-words.ts';
@@ -63,7 +69,8 @@ function isUniform({ scale, quotaBytes }: SizeCounters, runs: number): boolean {
 /** Whole sentences. */
 export function describeSize(counters: SizeCounters, runs = 1): string[] {
   const { endings } = counters;
-  if (!isUniform(counters, runs)) return [`${QUERY} ${describeEndings(endings, PAST)}.`];
+  const limit = describeServerLimit(counters);
+  if (!isUniform(counters, runs)) return [`${QUERY} ${describeEndings(endings, PAST)}.`, ...limit];
   const thresholds = thresholdsIn(counters, runs).map(([ending, threshold], i) =>
     describeThreshold(ending, threshold, i === 0 ? ' rows' : ''),
   );
@@ -77,10 +84,26 @@ export function describeSize(counters: SizeCounters, runs = 1): string[] {
     const { peak } = summarizeSize(counters);
     const facts = describeFacts(counters, peak && `peak about ${peak}`);
     const outcome = describeEndings(endings, PAST);
-    return [`${QUERY} ${outcome}, ${describeTable(counters)}${facts}.`];
+    return [`${QUERY} ${outcome}, ${describeTable(counters)}${facts}.`, ...limit];
   }
   const early = runs === 1 ? describeEarly(counters) : [];
-  return [`${QUERY} ${thresholds.join(', and ')}${describeFacts(counters)}.`, ...early];
+  // A single kill says nothing about the size, and the sentences then leave it out.
+  const { killed, panicked } = counters.thresholds ?? {};
+  const first = `${QUERY} ${thresholds.join(', and ')}${describeFacts(counters)}.`;
+  return [first, ...early, ...(killed || panicked ? limit : [])];
+}
+
+/** By default the limit follows from the simulated machine, which need not be like the user's. */
+function describeServerLimit({ serverLimitBytes }: SizeCounters): string[] {
+  if (serverLimitBytes === undefined) return [];
+  const machine = `a simulated machine of ${formatBytes(SIMULATED_MACHINE_BYTES)}`;
+  const limit = describeBytes(valuesOf(serverLimitBytes));
+  return [`The server's limit was ${limit}, on ${machine}; --server-memory-limit sets it.`];
+}
+
+/** `1 GiB`, or `1 GiB to 2 GiB`. */
+function describeBytes(sorted: readonly number[]): string {
+  return [...new Set([sorted[0] ?? 0, sorted.at(-1) ?? 0].map(formatBytes))].join(' to ');
 }
 
 /** The thresholds that every run has, the mildest first. */
@@ -134,10 +157,9 @@ function describeRange(sorted: readonly number[]): string {
 /** ` (quota 1 GiB; production sizes, from a 1/1024 scale model)`. */
 function describeFacts({ quotaBytes, scale }: SizeCounters, ...others: string[]): string {
   const quotas = valuesOf(quotaBytes);
-  const [least = 0, most = 0] = [quotas[0], quotas.at(-1)];
-  const quota = [...new Set([least, most].map(formatBytes))].join(' to ');
+  const quota = quotas.some((bytes) => bytes > 0) && `quota ${describeBytes(quotas)}`;
   const scales = valuesOf(scale).filter((denominator) => denominator > 1);
-  const facts = [...others, most > 0 && `quota ${quota}`].filter(Boolean).join(', ');
+  const facts = [...others, quota].filter(Boolean).join(', ');
   const models = scales.map((n) => `production sizes, from a 1/${n} scale model`);
   const text = [facts, ...models].filter(Boolean).join('; ');
   return text && ` (${text})`;

@@ -4,6 +4,8 @@
  * issue 32624, [M] our own model.
  */
 
+import { SIMULATED_MACHINE_BYTES } from '../../base/full-size.ts';
+
 /** Costs and sizes of one simulated cluster. */
 export interface Costs {
   /**
@@ -89,7 +91,7 @@ export function costsAtScale(denominator: number, regionMib = 96): Costs {
     executeUs: 30,
     memQuotaBytes: Math.max(1, Math.floor(2 ** 30 / denominator)),
     bufferScale: 1 / denominator,
-    memoryBytes: Math.floor(2 ** 34 / denominator),
+    memoryBytes: Math.floor(SIMULATED_MACHINE_BYTES / denominator),
     idleHeapBytes: Math.floor((200 * 2 ** 20) / denominator),
     leastServerLimitBytes: Math.floor((512 * 2 ** 20) / denominator),
     serverLimitSessMinBytes: Math.floor((128 * 2 ** 20) / denominator),

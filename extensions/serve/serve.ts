@@ -6,6 +6,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { formatBytes } from '../../base/full-size.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { createCluster } from '../../cluster/cluster.ts';
@@ -184,7 +185,9 @@ export class Serving {
       cluster.kill(id);
       cluster.at(nowUs + RESTART_US, () => cluster.restart(id));
       const end = `killed, restarts in ${RESTART_US / SECOND_US} s`;
-      this.options.say(`${node} exceeded the memory of its machine: ${end}`);
+      this.options.say(
+        `${node} exceeded the ${formatBytes(machineBytes)} free on its machine: ${end}`,
+      );
     }
   }
 
