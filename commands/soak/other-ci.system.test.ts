@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
+import { SoakFolder } from '../../runner/soak/folder/soak-folder.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
 
@@ -38,3 +39,33 @@ test.each(JOBS)(
     expect(existsSync(join(cwd, 'store/soak/night-7-attempt-1/junit.xml'))).toBe(true);
   },
 );
+
+/** Runs a soak into one folder under each of these variables, and under no others. */
+async function soakTwice(...environments: Record<string, string>[]) {
+  const cwd = temporaryFolder();
+  const line = 'soak register --for=1s --run-time=1s --nemesis=none --jobs=1 --folder=night';
+  let stderr = '';
+  for (const env of environments) {
+    const options = { cwd, env, extendEnv: false };
+    ({ stderr } = await execa(process.execPath, [PROGRAM, ...line.split(' ')], options));
+  }
+  const recordOf = (name: string) => SoakFolder.open(join(cwd, name)).record;
+  return { first: recordOf('night-attempt-1'), second: recordOf('night'), stderr };
+}
+
+test('outside CI, a finished soak in --folder runs again with its seeds', async () => {
+  const { first, second } = await soakTwice({}, {});
+  expect(second.seeds).toBe(first.seeds);
+});
+
+test('a restarted Jenkins build says that it has other seeds, and records its commit', async () => {
+  const builds = ['7', '8'].map((number) => ({
+    BUILD_NUMBER: number,
+    BUILD_TAG: `jenkins-night-${number}`,
+    GIT_COMMIT: 'c0ffee',
+  }));
+  const { first, second, stderr } = await soakTwice(...builds);
+  expect([first.seeds, second.seeds]).toEqual(['7000000..', '8000000..']);
+  expect(second.versions).toMatchObject({ commit: 'c0ffee', ciRun: 'jenkins-night-8' });
+  expect(stderr).toMatch(/restarted Jenkins build.*other seeds/);
+});

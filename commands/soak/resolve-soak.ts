@@ -36,7 +36,7 @@ import {
   isFinished,
   setAside,
 } from './continue-soak.ts';
-import { firstNewSeed, repeatCommand } from './new-seeds.ts';
+import { buildVariable, firstNewSeed, repeatCommand, retryNotice } from './new-seeds.ts';
 import { NEMESIS_NAMES } from './plan-seeds.ts';
 import { planSoak } from './plan-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
@@ -106,15 +106,17 @@ async function fromFlags(
   if (path !== undefined) folderAt('--folder', path);
   const earlier = path !== undefined && SoakFolder.isOne(path) ? SoakFolder.open(path) : undefined;
   const unfinished = earlier && !isFinished(earlier) ? earlier : undefined;
-  // An unfinished soak is continued with the seeds that it has drawn.
-  const drawn = unfinished && rangesOf(unfinished.record.seeds)?.[0]?.[0];
+  // A soak keeps the seeds that it has drawn, but the next build of CI must not repeat a finished one.
+  const continued = buildVariable() === undefined ? earlier : unfinished;
+  const drawn = continued && rangesOf(continued.record.seeds)?.[0]?.[0];
   const first = drawn ?? BigInt(firstNewSeed(shard !== undefined));
   const { plan: absolute, seeds, out } = await planSoak(caseName, flags, say, first);
   assertRoomForJobs(absolute, flags);
   const plan = fromProject(absolute, process.cwd());
   if (earlier !== undefined) {
     assertSamePlan(earlier, plan);
-    assertSameSeeds(earlier, seeds, shard);
+    const mayDiffer = unfinished === undefined && flags.seeds === undefined;
+    assertSameSeeds(earlier, mayDiffer ? earlier.record.seeds : seeds, shard);
     await assertSameSubject(earlier);
     if (earlier === unfinished) return { folder: earlier, out };
     say(`the earlier attempt is now in ${setAside(earlier, out)}`);
@@ -126,6 +128,8 @@ async function fromFlags(
     isNight: flags.night,
   });
   if (flags.seeds !== undefined) return { folder, out };
+  const notice = retryNotice();
+  if (notice !== undefined) say(notice);
   return { folder, out, repeat: repeatCommand(caseName, flags, seeds) };
 }
 

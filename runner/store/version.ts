@@ -19,8 +19,9 @@ export const TRACE_VERSION = 12;
 
 /** The versions of this process, which are saved with each run. */
 export function versions(): Versions {
-  const { GITHUB_SHA: onGithub, CI_COMMIT_SHA: commit = onGithub } = process.env;
-  const { GITHUB_RUN_ID: runOnGithub, CI_PIPELINE_ID: ciRun = runOnGithub } = process.env;
+  // These are the variables of GitLab, GitHub Actions and Jenkins.
+  const commit = firstSet('CI_COMMIT_SHA', 'GITHUB_SHA', 'GIT_COMMIT');
+  const ciRun = firstSet('CI_PIPELINE_ID', 'GITHUB_RUN_ID', 'BUILD_TAG');
   return {
     wavetank: wavetankVersion(),
     node: process.version,
@@ -29,6 +30,10 @@ export function versions(): Versions {
     ...(ciRun === undefined ? {} : { ciRun }),
     machine: describeMachine(),
   };
+}
+
+function firstSet(...variables: string[]): string | undefined {
+  return variables.map((name) => process.env[name]).find(Boolean);
 }
 
 const GIB = 2 ** 30;
