@@ -77,9 +77,14 @@ export function charsetName(collation: string): string {
   return collation.replace(/_.*/, '');
 }
 
+/** MySQL 8.0 prints `utf8mb3` for `utf8`, also in the names of its collations. */
+function canonical(name: string): string {
+  return name.toLowerCase().replace(/^utf8mb3(?=_|$)/, 'utf8');
+}
+
 /** The character set of a name. Throws 1115. */
 export function charsetOf(name: string): Charset {
-  const lower = name.toLowerCase();
+  const lower = canonical(name);
   const found = CHARSETS.find((each) => each.name === lower);
   if (found === undefined)
     throw new SqlError(ER.UNKNOWN_CHARACTER_SET, `Unknown character set: '${name}'`);
@@ -99,7 +104,7 @@ export function defaultCollation(database: Database, charset = 'utf8mb4'): strin
 
 /** The collation of a name, if the version supports it. Throws 1273. */
 export function collationOf(name: string, version: ProfileName): Collation {
-  const lower = name.toLowerCase();
+  const lower = canonical(name);
   const found = collationsOf(version).find((each) => each.name === lower);
   if (found !== undefined) return found;
   const problem = OF_MYSQL.test(lower)

@@ -35,7 +35,7 @@ const NUMBER = /(?=\.?\d)(\d*)(?:\.(\d*))?(e[+-]?\d+)?/iy;
 const PREFIXED_DIGITS = /0(?:x([\da-fA-F]+)|b([01]+))(?![\w$\x80-\uffff])/y;
 const QUOTED_DIGITS = /x'((?:[\da-f]{2})*)'|b'([01]*)'/iy;
 const OPEN_DIGITS = /[xb]'/iy;
-const INTRODUCER = /n(?=')|_(?:utf8mb4|utf8|binary|latin1|ascii)/iy;
+const INTRODUCER = /n(?=')|_(?:utf8mb[34]|utf8|binary|latin1|ascii)/iy;
 
 /** `--` starts a comment only before whitespace, a control character or the end. */
 const COMMENT = /(?:#|--(?![!-~\x80-\uffff]))[^\n]*|\/\*(?![!+]|T!).*?\*\//sy;
