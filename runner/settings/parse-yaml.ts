@@ -11,6 +11,7 @@ import {
 } from 'yaml';
 import { FENCE } from '../../base/code-fence.ts';
 import { UsageError } from '../../base/usage-error.ts';
+import { DOTTED_THOUSANDS } from './scalar.ts';
 
 /** Parses YAML in linear time, and reports what is wrong with `file:line:column`. */
 
@@ -49,6 +50,13 @@ export function parseYaml(
   const composer = new Composer({ intAsBigInt: true, uniqueKeys: false, merge: true });
   const [first, second] = composer.compose(tokensOf(text, lines, at), true, text.length);
   const document = first as Document;
+  visit(document, {
+    // As a number, 500.000 would reach the settings as 500.
+    Scalar(_, node) {
+      if (typeof node.value === 'number' && DOTTED_THOUSANDS.test(node.source ?? ''))
+        node.value = node.source;
+    },
+  });
   normalize?.(document);
   const problems: YamlProblem[] =
     second === undefined

@@ -14,10 +14,11 @@ import type { PlanStep } from '../../nemesis/plan/nemesis-span.ts';
 import { type FaultPlan, inOrder, MAX_FAULTS } from '../../nemesis/plan/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan/plan-problems.ts';
 import { expand, hasRandomNodes, timesOf } from '../../nemesis/plan/templates.ts';
-import { DURATION_EXPECTED, parseDuration } from './duration.ts';
+import { DURATION_EXPECTED } from './duration.ts';
 import { clipped, listProblems } from './parse-yaml.ts';
 import { readSpans } from './plan-spans.ts';
 import { OPEN_ENDED_US } from './run-length.ts';
+import { durationOf } from './scalar.ts';
 import { splitList } from './settings.ts';
 import { parsePlan, TOO_MANY, type WrittenPlan, type WrittenStep } from './written-plan.ts';
 
@@ -166,7 +167,7 @@ function valuesOf(parameters: Readonly<Record<string, string>>): PlannedFault['p
   const entries = Object.entries(parameters).map(([name, text]) => {
     const [, sign, amount = ''] = /^([-+]?)(.*)$/s.exec(text) ?? [];
     const number = /^\d+$/.test(amount) ? Number(amount) : undefined;
-    const us = name.endsWith('Us') ? parseDuration(amount) : undefined;
+    const us = name.endsWith('Us') ? durationOf(0).parse(amount) : undefined;
     const size = number ?? us;
     if (size === undefined) return [name, splitList(text).join(',')];
     return [name, sign === '-' ? 0 - size : size];

@@ -1,7 +1,19 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { formatDuration, parseDuration } from './duration.ts';
-import { formatScale, parseScale, parseSeed } from './scalar.ts';
+import {
+  BYTES,
+  durationOf,
+  formatScale,
+  MEMORY_LIMIT,
+  parseScale,
+  parseSeed,
+  RATE,
+  type Scalar,
+  TABLE_SIZE,
+  wholeNumber,
+} from './scalar.ts';
 import { TARGET } from './settings.ts';
 import { nearMatches } from './suggest.ts';
 
@@ -49,6 +61,27 @@ describe('a duration', () => {
       }),
       { seed: 1 },
     );
+  });
+});
+
+describe('a dot that may separate thousands', () => {
+  test.each<[string, Scalar<unknown>]>([
+    ['500.000', TABLE_SIZE],
+    ['1.500K', TABLE_SIZE],
+    ['500.000', BYTES],
+    ['1.000MB', BYTES],
+    ['8.000 MB', MEMORY_LIMIT],
+    ['2.500', RATE],
+    ['3.600s', durationOf(0)],
+    ['1.000', wholeNumber(1, 10_000)],
+  ])('is refused in %s, as a flag and in YAML', (text, scalar) => {
+    expect(scalar.parse(text)).toBeUndefined();
+    expect(() => readCheckedYaml('a.yaml', text, scalarSchema(scalar))).toThrow(text);
+  });
+
+  test('is not seen in an ordinary fraction', () => {
+    expect(['1.5', '1.125', '0.500'].map(RATE.parse)).toEqual([1.5, 1.125, 0.5]);
+    expect(TABLE_SIZE.parse('1.25M')).toBe(1_250_000);
   });
 });
 

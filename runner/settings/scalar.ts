@@ -37,6 +37,23 @@ export interface Scalar<T> {
   parse(text: string): T | undefined;
 }
 
+/**
+ * In much of the world `500.000` is half a million. Nobody needs the last zero for a fraction, and
+ * Wavetank never prints it, so such a number is refused.
+ */
+export const DOTTED_THOUSANDS = /^[1-9]\d{0,2}\.\d\d0(?!\d)/;
+
+function withoutDottedThousands<T>(scalar: Scalar<T>): Scalar<T> {
+  return {
+    ...scalar,
+    range: (text) =>
+      DOTTED_THOUSANDS.test(text)
+        ? 'a number without a dot between thousands, or a fraction without trailing zeros'
+        : scalar.range?.(text),
+    parse: (text) => (DOTTED_THOUSANDS.test(text) ? undefined : scalar.parse(text)),
+  };
+}
+
 /** Parses a text, ignoring surrounding whitespace. */
 export function readScalar<T>(scalar: Scalar<T>, text: string): T | undefined {
   return scalar.parse(text.trim());
@@ -76,7 +93,7 @@ const MULTIPLIERS: ReadonlyMap<string, number> = new Map([
 const TABLE_SIZE_MAX = 1e12;
 
 /** A number of rows or accounts: `6000`, `50M`, `1.2 million`. */
-export const TABLE_SIZE: Scalar<number> = {
+export const TABLE_SIZE: Scalar<number> = withoutDottedThousands({
   expected: 'a whole number from 2 to 1000B, such as 6000, 500K or 50M',
   placeholder: '<n>',
   parse(text) {
@@ -86,7 +103,7 @@ export const TABLE_SIZE: Scalar<number> = {
     const value = Number((Number(amount.replaceAll(/[_,]/g, '')) * multiplier).toPrecision(15));
     return Number.isInteger(value) && value >= 2 && value <= TABLE_SIZE_MAX ? value : undefined;
   },
-};
+});
 
 /** Below 100%, so that a soak in which no seed passed can never be valid. */
 export const MAX_UNKNOWN: Scalar<number> = {
@@ -95,7 +112,7 @@ export const MAX_UNKNOWN: Scalar<number> = {
 };
 
 /** A rate per second. */
-export const RATE: Scalar<number> = {
+export const RATE: Scalar<number> = withoutDottedThousands({
   expected: 'a number greater than 0, such as 0.5',
   range: (text) =>
     /^[\d.]+$/.test(text) && Number(text) > 0
@@ -106,14 +123,14 @@ export const RATE: Scalar<number> = {
     const value = /^\d{1,9}(\.\d{1,9})?$/.test(text) ? Number(text) : 0;
     return value > 0 ? value : undefined;
   },
-};
+});
 
 /** Virtual time within these bounds, in µs. */
 export function durationOf(minUs: number, maxUs?: number): Scalar<number> {
   const least = formatDuration(minUs);
   const bounds =
     maxUs === undefined ? `of at least ${least}` : `from ${least} to ${formatDuration(maxUs)}`;
-  return {
+  return withoutDottedThousands({
     expected: DURATION_EXPECTED,
     placeholder: '<duration>',
     range: (text) => (parseDuration(text) === undefined ? undefined : `a duration ${bounds}`),
@@ -121,7 +138,7 @@ export function durationOf(minUs: number, maxUs?: number): Scalar<number> {
       const value = parseDuration(text);
       return value !== undefined && value >= minUs && value <= (maxUs ?? value) ? value : undefined;
     },
-  };
+  });
 }
 
 /** One of a few words. Case is ignored, and an underscore or a space may stand for a dash. */
@@ -163,15 +180,15 @@ export const SEED: Scalar<string> = {
   parse: parseSeed,
 };
 
-export const BYTES: Scalar<number> = {
+export const BYTES: Scalar<number> = withoutDottedThousands({
   expected: BYTES_EXPECTED,
   placeholder: '<size>',
   range: (text) => (SIZE.test(text) ? 'a whole number of bytes from 1 to 8191TB' : undefined),
   parse: parseBytes,
-};
+});
 
 /** `80%`, a size, or 0; kept as text, in a spelling that each version of TiDB reads. */
-export const MEMORY_LIMIT: Scalar<string> = {
+export const MEMORY_LIMIT: Scalar<string> = withoutDottedThousands({
   expected: `a percentage from 1% to 99%, ${BYTES_EXPECTED}`,
   parse(text) {
     if (text === '0') return text;
@@ -180,7 +197,7 @@ export const MEMORY_LIMIT: Scalar<string> = {
     const bytes = parseBytes(text);
     return bytes === undefined ? undefined : formatByteSize(bytes);
   },
-};
+});
 
 export const MEMORY_MIX: Scalar<MemoryMix> = {
   expected: 'kinds with their weights, such as sort=2,join=1,aggregate=3,distinct=1',
