@@ -126,10 +126,12 @@ export const APPLICATION_NEMESES: readonly Nemesis[] = Object.entries(ENTRIES).m
   ([name, entry]) => ({ name, origin: 'wavetank', ...entry }),
 );
 
+export const PERIODIC_KILLS = 'kill_every';
+
 /** The kills that an application requests with `killEveryMs`. */
 export function periodicKills(meanUs: number): Nemesis {
   return {
-    name: 'kill_every',
+    name: PERIODIC_KILLS,
     origin: 'wavetank',
     summary: 'kill an instance of the application at random intervals',
     generate(occasion) {

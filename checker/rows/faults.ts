@@ -15,6 +15,8 @@ export type FaultCounters = {
   readonly pointsFired?: number;
   /** The faults and fault points of each nemesis that took effect. On real servers it may be 0. */
   readonly byNemesis?: Readonly<Record<string, number>>;
+  /** The same for each step of a hand-written plan. */
+  readonly byStep?: Readonly<Record<string, number>>;
   /** How long each kind of fault kept clients waiting. */
   readonly downtime?: DowntimeCounters;
 };
@@ -43,6 +45,7 @@ export const FAULTS: RunCheck<FaultCounters> = {
       effective: effectiveFaults.length,
       ...countOthers(faults),
       ...countByNemesis(nemeses, faults),
+      ...countByStep(faults),
       ...(downtime && { downtime: countDowntime(downtime) }),
     }),
   }),
@@ -74,6 +77,11 @@ function countByNemesis(
   if (nemeses.length === 0 && acted.length === 0) return {};
   const none = Object.fromEntries(nemeses.map((name) => [name, 0]));
   return { byNemesis: { ...none, ...countNames(acted) } };
+}
+
+function countByStep(faults: readonly FaultRecord[]): Pick<FaultCounters, 'byStep'> {
+  const acted = faults.flatMap(({ step, tookEffect }) => (tookEffect && step) || []);
+  return acted.length === 0 ? {} : { byStep: countNames(acted) };
 }
 
 /** The faults that `effective` does not count. */

@@ -1,5 +1,10 @@
 import type { AdminRequest } from '../pd/admin.ts';
-import type { Coordinator, PdMember, RegionHeartbeat } from '../pd/index.ts';
+import {
+  type Coordinator,
+  type PdMember,
+  type RegionHeartbeat,
+  whyNoScheduler,
+} from '../pd/index.ts';
 import { leaderStore, voterStores } from '../pd/inventory/region-view.ts';
 import type {
   PdControl,
@@ -26,7 +31,9 @@ export class PdAdmin implements PdControl {
 
   addScheduler(name: string): Refusal | undefined {
     return this.changeSchedulers((coordinator) =>
-      coordinator.scheduling.add(name, this.nowUs()) ? undefined : `${name} is already running`,
+      coordinator.scheduling.add(name, this.nowUs())
+        ? undefined
+        : (whyNoScheduler(name) ?? `${name} is already running`),
     );
   }
 

@@ -32,3 +32,4 @@ export { RegionStorage } from './inventory/region-tree.ts';
 export { PdMember } from './member.ts';
 export type { PdReply, PdRequest, RegionRoute } from './request.ts';
 export { type ScheduleConfig, scheduleConfig } from './schedule-config.ts';
+export { whyNoScheduler } from './schedulers/index.ts';

@@ -24,6 +24,7 @@ import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
+import { rejectUnsimulated } from '../../runner/settings/unsimulated-faults.ts';
 import type { WrittenPlan } from '../../runner/settings/written-plan.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
@@ -173,6 +174,7 @@ async function withGivenFaults(
   const fromUs = hasRunTime ? swarm.runTime.fromUs : toUs;
   read(fromUs);
   const { plan, steps } = read(toUs);
+  if (targetOf(options).isSimulated) rejectUnsimulated(plan);
   const { tidb, tikv, pd } = options;
   const counts = targetOf(options).topology === 'flags' && { tidb, tikv, pd };
   const pins = { ...swarm.pins, ...counts, nemeses: [NONE] };

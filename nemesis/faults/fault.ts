@@ -46,6 +46,8 @@ export type Template<Fault extends UncheckedFault = PlannedFault> = Fault & {
 export interface FaultRecord extends Omit<UncheckedFault, 'parameters'> {
   /** The target, or the node that a role (`pd-leader`) resolved to. */
   readonly hit: string;
+  /** The step of a hand-written plan that it comes from, in words. */
+  readonly step?: string;
   /** Whether the faulty state was observed after the injection. */
   readonly tookEffect: boolean;
   /**

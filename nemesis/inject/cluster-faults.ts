@@ -88,6 +88,10 @@ function obstacleTo(name: string, view: PdView | undefined): string | undefined 
   if (name === 'shuffle-leader-scheduler' && replicas.every((count) => count === 1)) {
     return 'no leader can move, because no region has a follower';
   }
+  const [, evicted] = /^evict-leader-scheduler-(.*)$/.exec(name) ?? [];
+  const ids = view.stores.map(({ id }) => String(id));
+  if (evicted !== undefined && !ids.includes(evicted))
+    return `no store has the id ${evicted}: use one of ${ids.join(', ')}`;
   return undefined;
 }
 

@@ -46,7 +46,7 @@ describe('an injector', () => {
       crowdedOut: false,
     };
     const logged = { effect: '', note: '' };
-    expect(injector.records()).toEqual([
+    expect(injector.records()).toMatchObject([
       { ...seen, ...logged, target: 'tikv-1', hit: 'tikv-1', atUs: 1010, untilUs: 1020 },
       { ...seen, ...logged, target: 'tikv-2', hit: 'tikv-2', atUs: 1020, untilUs: 1030 },
     ]);

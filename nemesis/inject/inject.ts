@@ -4,6 +4,7 @@ import { countsAsFault, FAULT_KINDS, isMild } from '../faults/fault-kinds.ts';
 import { isAimed, REGION_LEADER } from '../faults/trigger-events.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { pairOf } from '../sequences.ts';
+import { stepNameOf } from '../step-name.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
 import { Triggers } from './triggers.ts';
 
@@ -378,5 +379,7 @@ function recordOf(fault: FaultState, nowUs = fault.atUs): FaultRecord {
   // A refused injection is retried later, when the work is over.
   const landed = during && atUs - (fault.landedUs ?? -Infinity) < RETRY_US && { during };
   const seen = { ...landed, tookEffect, crowdedOut, healed, effect, note, ...idle };
-  return { nemesis, fault: kind, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
+  const step = stepNameOf(fault.planned);
+  const origin = { nemesis, fault: kind, target, ...(after && { after }), ...(step && { step }) };
+  return { ...origin, hit, atUs, untilUs, ...seen };
 }

@@ -66,7 +66,10 @@ function occurrence<Fault extends UncheckedFault>(
 ): Fault[] {
   const laterUs = turn * everyUs;
   const moved = { ...first, atUs: first.atUs + laterUs, untilUs: first.untilUs + laterUs } as Fault;
-  const fault = hasRandomNodes(moved) ? withChosenNodes(moved, chance) : moved;
+  return forEachTarget(hasRandomNodes(moved) ? withChosenNodes(moved, chance) : moved);
+}
+
+export function forEachTarget<Fault extends UncheckedFault>(fault: Fault): Fault[] {
   const isGroup = isFaultName(fault.fault) && FAULT_KINDS[fault.fault].target.asOne === true;
   return isGroup ? [fault] : fault.target.split(',').map((target) => ({ ...fault, target }));
 }

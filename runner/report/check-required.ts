@@ -1,6 +1,7 @@
 import { checkRule } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Counters } from '../../checker/counters.ts';
+import { isStepName } from '../../nemesis/step-name.ts';
 import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { countSituations } from '../../reports/summary/situations.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
@@ -20,8 +21,11 @@ export function checkRequired(
   const { required = [], requiredNemeses = [] } = options;
   // A run that has failed or was aborted may have ended before the turn of a nemesis.
   const hasPassed = checks.every(({ verdict }) => verdict === 'valid');
-  const idle = describeIdleNemeses(requiredNemeses, counters, faults);
-  const missingFaults = hasPassed ? joined([idle, ...(ofServers?.omitted ?? [])], '; ') : '';
+  const { omitted = [] } = ofServers ?? {};
+  // Other times would not help a step that the servers have omitted.
+  const expected = requiredNemeses.filter((name) => omitted.length === 0 || !isStepName(name));
+  const idle = describeIdleNemeses(expected, counters, faults);
+  const missingFaults = hasPassed ? joined([idle, ...omitted], '; ') : '';
   if (required.length === 0 && missingFaults === '') return [];
   const result = checkRule('run.required', (collector) => {
     const counts = situationsOf(checks, counters);

@@ -69,16 +69,39 @@ describe('named faults', () => {
     expect((await wavetank(`${command} ${advised}`)).exitCode).toBe(0);
   });
 
-  test('a plan of which no fault acted is unknown', async () => {
-    const folder = temporaryFolder();
-    const step = '{ at: 0s, until: 1s, after: { event: merge }, fault: kill, target: tikv-0 }';
-    writeFileSync(join(folder, 'plan.yaml'), `faults:\n  - ${step}\n`);
-    const { stdout } = await wavetank(
-      `run bank --seed=1 --run-time=2s --plan=plan.yaml ${LIGHT}`,
-      folder,
-    );
-    expect(stdout).toMatch(/unknown.*no fault of the plan acted/s);
-  });
+  const NEVER = 'after: { event: merge }, fault: kill, target: tikv-0';
+  const scheduler = (name: string) =>
+    `fault: scheduler, target: pd, parameters: { scheduler: ${name} }`;
+  const RUN = 'run bank --seed=1';
+
+  test.each([
+    [RUN, NEVER, 3, 'kill of tikv-0 after merge never acted'],
+    [RUN, `${NEVER}, nemesis: mine`, 3, 'kill of tikv-0 after merge never acted'],
+    [RUN, NEVER.replace('tikv-0', 'random-tikv'), 3, 'by_hand_2 never acted'],
+    [RUN, `${NEVER}, nemesis: random_kill`, 0, 'valid'],
+    [RUN, scheduler('balance-leader-scheduler'), 3, 'balance-leader-scheduler never acted'],
+    [RUN, scheduler('evict-leader-scheduler-99'), 3, 'no store has the id 99'],
+    [RUN, scheduler('evict-slow-store-scheduler'), 2, 'only balance-leader-scheduler, '],
+    ['soak bank --seeds=1..2', scheduler('hot-region-scheduler'), 2, 'has no scheduler'],
+    ['soak bank --seeds=1..2', NEVER, 3, 'kill of tikv-0 after merge never acted'],
+    ['soak bank --seeds=1..2', 'fault: pause, target: [tidb-0, pd-0]', 0, 'valid'],
+  ])(
+    '%s with a fault that acts and with { %s } exits with %d',
+    async (command, step, code, text) => {
+      const folder = temporaryFolder();
+      const acting = '{ at: 0s, until: 2s, fault: pause, target: tikv-1 }';
+      writeFileSync(
+        join(folder, 'plan.yaml'),
+        `faults: [${acting}, { at: 1s, until: 2s, ${step} }]`,
+      );
+      const { stdout, stderr, exitCode } = await wavetank(
+        `${command} --run-time=3s --plan=plan.yaml ${LIGHT}`,
+        folder,
+      );
+      expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain(text);
+      expect(exitCode).toBe(code);
+    },
+  );
 });
 
 describe('require', () => {

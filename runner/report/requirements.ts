@@ -6,6 +6,7 @@
 import { type Counters, totalOf } from '../../checker/counters.ts';
 import type { FaultCounters } from '../../checker/rows/faults.ts';
 import type { FaultRecord } from '../../nemesis/faults/fault.ts';
+import { isStepName } from '../../nemesis/step-name.ts';
 import type { SituationAdvice } from '../../reports/summary/situations.ts';
 import { provocationAsFlags } from '../../reports/summary/situations.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
@@ -36,7 +37,7 @@ export function describeMissingSituations(
 }
 
 /**
- * Why a result lacks faults that the user has named; undefined if each nemesis acted.
+ * Why a result lacks faults that the user has named; undefined if each nemesis and step acted.
  *
  * @param faults those of a single run, which say why they had no effect
  */
@@ -45,10 +46,12 @@ export function describeIdleNemeses(
   { faults: counters }: Counters,
   faults: readonly FaultRecord[] = [],
 ): string | undefined {
-  const { byNemesis = {} } = (counters ?? {}) as Partial<FaultCounters>;
+  const { byNemesis = {}, byStep = {} } = (counters ?? {}) as Partial<FaultCounters>;
   const lines = required.map((name) => {
     if (name === WRITTEN_FAULTS) return totalOf(byNemesis) === 0 && IDLE_PLAN;
-    const { note } = faults.find((one) => one.nemesis === name && one.note !== '') ?? {};
+    const { note } =
+      faults.find((one) => [one.nemesis, one.step].includes(name) && one.note !== '') ?? {};
+    if (isStepName(name)) return !byStep[name] && `${name} never acted: ${note ?? IDLE_STEP}`;
     // The row of the faults has the advice that follows the reason.
     return !byNemesis[name] && `${name} never acted: ${note?.split(': ')[0] ?? IDLE_NEMESIS}`;
   });
@@ -72,4 +75,5 @@ export function adviceFor(counts: SituationCounts, runs: readonly AdvisedRun[]):
 
 const MORE_TIME = 'more time or other seeds';
 const IDLE_NEMESIS = 'give it more time or more nodes, or leave it out';
+const IDLE_STEP = 'change its times or its event, or remove it';
 const IDLE_PLAN = 'no fault of the plan acted: change its times, or the events that it waits for';

@@ -80,7 +80,7 @@ interface PlannedRun {
   readonly plan?: FaultPlan;
 }
 
-export function schemaFaultsOf({ faults, repeated = [] }: FaultPlan): PlannedFault[] {
+function schemaFaultsOf({ faults, repeated = [] }: FaultPlan): PlannedFault[] {
   return [...faults, ...repeated].filter(needsSchemaClient);
 }
 

@@ -4,15 +4,22 @@ import { formatFlags } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { isSpan, type PlanStep } from '../../nemesis/plan/nemesis-span.ts';
+import { forEachTarget, hasRandomNodes } from '../../nemesis/plan/templates.ts';
+import { stepNameOf } from '../../nemesis/step-name.ts';
 import { planUntil } from './decide-plan.ts';
 import type { RunOptions } from './options.ts';
 import { isOpenEnded, safetyLengthUs } from './run-length.ts';
 
-/** Among required nemeses, this stands for the faults that a plan lists. One of them must act. */
+/** Among required nemeses, this stands for the generated faults of a plan. One of them must act. */
 export const WRITTEN_FAULTS = 'the plan';
 
 export function requiredByPlan(steps: readonly PlanStep[]): string[] {
-  return [...new Set(steps.map((step) => (isSpan(step) ? step.nemesis : WRITTEN_FAULTS)))];
+  const names = steps.flatMap((step) => {
+    // The nodes that chance chooses are not known here, but such a step has a name of its own.
+    if (isSpan(step) || hasRandomNodes(step)) return step.nemesis;
+    return forEachTarget(step).map((fault) => stepNameOf(fault) ?? WRITTEN_FAULTS);
+  });
+  return [...new Set(names)];
 }
 
 /** The run times that the warning tries, in seconds. */

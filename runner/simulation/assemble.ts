@@ -7,7 +7,6 @@ import { createCluster } from '../../cluster/cluster.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
-import { SIMULATED_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
 import { ClientReports } from '../phases/client-reports.ts';
@@ -15,11 +14,12 @@ import { type Embedding, isEmbedded } from '../phases/embedding.ts';
 import type { Observer, PhasesInput, SchemaAccess } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
-import { changesSchema, schemaFaultsOf } from '../settings/dimensions.ts';
+import { changesSchema } from '../settings/dimensions.ts';
 import { type RunOptions, systemVariables } from '../settings/options.ts';
 import { scaledMemory } from '../settings/production-sizes.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
+import { rejectUnsimulated } from '../settings/unsimulated-faults.ts';
 import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
 import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
@@ -45,6 +45,7 @@ export function assemble(
         'only a run of the simulated cluster can be repeated',
     );
   }
+  if (options.plan !== undefined) rejectUnsimulated(options.plan);
   const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs, runTimeUs, commit } = options;
   const memory = scaledMemory(options);
   const { tmpStorageQuotaBytes: tmpStorageQuota } = memory;
@@ -94,7 +95,7 @@ export function assemble(
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),
-    schemaChanges: changesSchema(options) ? schemaAccess(options, cluster) : undefined,
+    schemaChanges: changesSchema(options) ? schemaAccess(cluster) : undefined,
     runTimeUs,
     stopAtUs: options.stopAtUs,
     ...panicPolicyOf(options),
@@ -104,16 +105,7 @@ export function assemble(
   };
 }
 
-/** Throws a `UsageError` if the plan has a change that is not simulated. */
-function schemaAccess({ plan }: RunOptions, cluster: LoadableCluster): SchemaAccess {
-  const planned = plan && schemaFaultsOf(plan);
-  const changes = planned?.flatMap(({ parameters: { change = [] } }) => change) ?? [];
-  const missing = changes.find((change) => !SIMULATED_CHANGES.includes(`${change}`));
-  if (missing !== undefined) {
-    throw new UsageError(
-      `--plan: ${missing} needs real servers: add --target=local, or use ${SIMULATED_CHANGES.join(' or ')}`,
-    );
-  }
+function schemaAccess(cluster: LoadableCluster): SchemaAccess {
   // A node that a scale-out adds is no target: it may be removed before the heal.
   const initialTidbs = tidbNames(cluster);
   return { isDisposable: true, nodeAt: (index) => initialTidbs[index] };

@@ -36,6 +36,17 @@ export const SCHEDULERS: ReadonlyMap<string, Scheduler> = new Map<string, Schedu
 
 const EVICTION: Scheduler = { limit: 'leader', schedule: evictLeader };
 
+function schedulerNamed(name: string): Scheduler | undefined {
+  return name.startsWith(EVICTION_PREFIX) ? EVICTION : SCHEDULERS.get(name);
+}
+
+/** Why the simulation cannot run a scheduler; undefined if it can. */
+export function whyNoScheduler(name: string): string | undefined {
+  if (schedulerNamed(name) !== undefined) return undefined;
+  const names = [...SCHEDULERS.keys(), `${EVICTION_PREFIX}<store id>`];
+  return `the simulation has no scheduler "${name}", only ${names.join(', ')}`;
+}
+
 /** Attempts in one run before the scheduler is considered idle. */
 const TRIES = 10;
 
@@ -56,7 +67,7 @@ export class SchedulerController {
 
   /** Adds a scheduler; false if the name is unknown or it is already running. */
   add(name: string, nowUs: number): boolean {
-    const scheduler = name.startsWith(EVICTION_PREFIX) ? EVICTION : SCHEDULERS.get(name);
+    const scheduler = schedulerNamed(name);
     if (scheduler === undefined || this.timed.has(name)) return false;
     const pace = { intervalUs: BUSY_INTERVAL_US, dueUs: nowUs + BUSY_INTERVAL_US };
     this.timed.set(name, { ...scheduler, ...pace, quota: new RetryQuota() });
