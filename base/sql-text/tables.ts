@@ -90,7 +90,23 @@ export function columnsOf(tokens: readonly Token[]): Token[][] {
 
 /** The tables and views that a statement names, in order, in lower case and without database. */
 export function tablesOf(tokens: readonly Token[]): string[] {
-  const tables = new Set<string>();
+  return [...new Set(tablePlacesIn(tokens).map((at) => tableAt(tokens, at)))];
+}
+
+/** The same as they were written, with their quotes and their database. */
+export function writtenTablesOf(tokens: readonly Token[]): string[] {
+  const written = tablePlacesIn(tokens).map((at) =>
+    tokens.slice(at, at + (isSymbol(tokens[at + 1], '.') ? 3 : 1)).map(({ source }) => source),
+  );
+  return [...new Set(written.map((parts) => parts.join('')))];
+}
+
+function tableAt(tokens: readonly Token[], at: number): string {
+  return nameAt(tokens, at)?.toLowerCase() ?? '';
+}
+
+function tablePlacesIn(tokens: readonly Token[]): number[] {
+  const places: number[] = [];
   const derived = new Set(['dual']);
   /** For each open parenthesis: the function that it belongs to, and whether it lists tables. */
   const levels = [{ called: '', isList: false }];
@@ -108,10 +124,9 @@ export function tablesOf(tokens: readonly Token[]): string[] {
     if (!leads && !(level.isList && isSymbol(token, ','))) continue;
     let next = at + 1;
     while (MODIFIERS.has(keywordAt(tokens, next)) || isSymbol(tokens[next], '(')) next++;
-    const name = isClause(keywordAt(tokens, next)) ? undefined : nameAt(tokens, next);
-    if (name !== undefined) tables.add(name.toLowerCase());
+    if (!isClause(keywordAt(tokens, next)) && nameAt(tokens, next) !== undefined) places.push(next);
   }
-  return [...tables].filter((name) => !derived.has(name));
+  return places.filter((at) => !derived.has(tableAt(tokens, at)));
 }
 
 function leadsToTable(tokens: readonly Token[], at: number, called: string): boolean {

@@ -44,6 +44,9 @@ const DEFINITION = /^(?:\s*\| .*? \| |\s*Create Table ?[:|] |[^\t]+\t(?=.*\\n))(
 /** The client needs no semicolon after it. */
 const BARE_USE = /^\s*use\s+[^\s;]+\s*$/i;
 
+/** Liquibase and Drizzle end a statement at these comments, even without a semicolon. */
+const ENDING_COMMENT = /^--(?:changeset\s|rollback\s|> statement-breakpoint)/i;
+
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a terminal's colour codes begin with ESC
 const COLOUR = /\u001b\[[\d;?]*[a-z]/gi;
 const WIDE_SPACE = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
@@ -131,7 +134,8 @@ class Transcript {
     const ends = !this.position.isQuoted && starts.some((start) => start.test(line));
     if (ends) this.position.advance(';');
     const isFirst = !this.position.isOpen;
-    const sql = isFirst ? this.started(line, number) : this.continued(line);
+    const typed = isFirst ? this.started(line, number) : this.continued(line);
+    const sql = this.position.withoutLooseComment(typed);
     this.position.advance(sql);
     if (this.state === 'repeated definition') return '';
     const created = isFirst ? createdTable(sql) : undefined;
@@ -197,6 +201,21 @@ class Position {
 
   get isOpen(): boolean {
     return this.hasStatement || this.isQuoted;
+  }
+
+  /** The server needs a space after `--`, but the client and migration tools do not between statements. */
+  withoutLooseComment(line: string): string {
+    if (!line.includes('--')) return line;
+    const text = this.opening + line;
+    let isOpen = this.hasStatement;
+    for (const lexer = new Lexer(text); lexer.next(); ) {
+      const { kind, start, lexeme } = lexer;
+      const isLoose = kind === 'symbol' && text.startsWith('--', start);
+      if (isLoose && (!isOpen || ENDING_COMMENT.test(text.slice(start))))
+        return text.slice(this.opening.length, start) + (isOpen ? ';' : '');
+      if (kind !== 'space' && kind !== 'comment') isOpen = lexeme !== ';';
+    }
+    return line;
   }
 
   advance(line: string): void {

@@ -3,6 +3,9 @@ import { addCounters } from '../counters.ts';
 /** The operation that counts the scripts of a run, and then the work on each. */
 export const SCRIPT_COUNTS = 'script-counts';
 
+/** In `notRun`, this line stands for a file that was not run at all. */
+export const WHOLE_FILE = 0;
+
 export type ScriptCounts = {
   /** Files that the run was given. */
   readonly given?: number;
@@ -36,6 +39,8 @@ export type ScriptProgress = ScriptCounts & {
   readonly script?: string;
   /** The first statement for whose lack a table is missing or incomplete, with its place. */
   readonly missing?: string;
+  /** Why a file was not tested: it may hold data and was not read, or none of its queries ran. */
+  readonly untested?: string;
   /** Present for a kept finding that can show without any statement exceeding its quota. */
   readonly isBreachOptional?: true;
 };
@@ -53,11 +58,17 @@ export class ScriptTotals {
   }
 
   get counts(): ScriptCounts {
-    const ofScripts = [...this.scripts.values()].map(({ script, missing, ...counts }) => counts);
+    const ofScripts = [...this.scripts.values()].map(
+      ({ script, missing, untested, ...counts }) => counts,
+    );
     return addCounters([this.added, ...ofScripts]);
   }
 
   get missing(): string | undefined {
     return [...this.scripts.values()].find(({ missing }) => missing !== undefined)?.missing;
+  }
+
+  get untested(): string | undefined {
+    return [...this.scripts.values()].find(({ untested }) => untested !== undefined)?.untested;
   }
 }

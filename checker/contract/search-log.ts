@@ -83,10 +83,11 @@ export class SearchLog {
   }
 
   private whyScriptsUntested(): string | undefined {
-    const { counts, missing } = this.scripts;
+    const { counts, missing, untested } = this.scripts;
     const { given, named, whole = 0, endedByDefect = 0, statements = 0 } = counts;
     if (named !== undefined && missing !== undefined)
       return `a script could not create or fill its tables: ${missing}`;
+    if (named !== undefined && untested !== undefined) return untested;
     if (named !== undefined && whole + endedByDefect < named)
       return `${named - whole} of ${counted(named, 'script')} did not run to the end: raise --run-time`;
     if (given === undefined || statements > 0) return undefined;

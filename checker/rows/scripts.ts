@@ -4,6 +4,7 @@ import {
   type ScriptCounts,
   type ScriptProgress,
   ScriptTotals,
+  WHOLE_FILE,
 } from '../contract/script-counts.ts';
 import type { RunCheck } from './run-check.ts';
 
@@ -36,26 +37,33 @@ export const SCRIPTS: RunCheck<ScriptCounts> = {
     const work = `${counted(statements, 'statement')} under pressure, in ${counted(executions, 'execution')}`;
     const reasons = reasonsOf(counts);
     const shown = counts.named ? reasons.slice(0, SHOWN_REASONS) : [];
+    const hidden = counts.named ? reasons.length - shown.length : 0;
     const lines = [
       `${ran}; ${work}`,
       ...(others.length > 0 ? [others.join('; ')] : []),
-      ...shown.map(({ file, reason, lines: [first, ...more] }) => {
+      ...shown.map(({ file, reason, lines: [first = '', ...more] }) => {
         const further = more.length > 0 ? ` and ${counted(more.length, 'later line')}` : '';
-        return `${file}:${first}${further}: ${reason}`;
+        return `${placeOf(file, first)}${further}: ${reason}`;
       }),
+      ...(hidden > 0 ? [`and ${count(hidden)} more, which --verbose shows`] : []),
     ];
     const details = reasons
       .filter(({ lines }, at) => at >= shown.length || lines.length > 1)
-      .map(({ file, reason, lines }) => `${file}:${lines.join(', ')}: ${reason}`);
+      .map(({ file, reason, lines }) => `${placeOf(file, lines.join(', '))}: ${reason}`);
     return { row: { lines, ...(details.length > 0 && { details }) } };
   },
 };
 
-/** Failures come first, because a statement that was left out is seldom a surprise. */
+function placeOf(file: string, lines: string): string {
+  return lines === String(WHOLE_FILE) ? file : `${file}:${lines}`;
+}
+
+/** Failures come first and whole files last, because what was left out is seldom a surprise. */
 function reasonsOf({
   notRun = {},
 }: ScriptCounts): { file: string; reason: string; lines: string[] }[] {
-  const isLeftOut = (reason: string): number => Number(reason.startsWith('left out'));
+  const turnOf = ({ reason, lines }: { reason: string; lines: string[] }): number =>
+    Number(reason.startsWith('left out')) + Number(lines[0] === String(WHOLE_FILE));
   return Object.entries(notRun)
     .flatMap(([file, reasons]) =>
       Object.entries(reasons).map(([reason, lines]) => ({
@@ -64,5 +72,5 @@ function reasonsOf({
         lines: Object.keys(lines),
       })),
     )
-    .sort((a, b) => isLeftOut(a.reason) - isLeftOut(b.reason));
+    .sort((a, b) => turnOf(a) - turnOf(b));
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { parseScripts } from '../../cases/memory/scripts/parse-script.ts';
-import type { SourceFile } from '../../cases/memory/scripts/source-file.ts';
+import type { SkippedFile, SourceFile } from '../../cases/memory/scripts/source-file.ts';
 import { NONE, type RunOptions, type ScriptChecksum } from './options.ts';
 import { FINDING_SUFFIX, readSources } from './read-scripts.ts';
 import { isThere } from './read-text.ts';
@@ -16,7 +16,7 @@ export function withScripts(options: RunOptions): RunOptions {
   // Real servers read a kept finding themselves.
   const isFinding = paths.some((path) => path.endsWith(FINDING_SUFFIX));
   if (options.sqlScripts || (isFinding && !targetOf(options).isSimulated)) return options;
-  const { sources, found } = readUnchanged(paths, recorded);
+  const { sources, skipped, found } = readUnchanged(paths, recorded);
   if (sources.length === 0) return options;
   const scriptFiles = recorded ?? found;
   // The history names the files, and must be the same from another working directory.
@@ -24,24 +24,25 @@ export function withScripts(options: RunOptions): RunOptions {
     ...source,
     name: scriptFiles[at]?.path ?? source.name,
   }));
-  return { ...options, scriptFiles, sqlScripts: parseScripts(named) };
+  const { skippedFiles = skipped } = options;
+  return { ...options, scriptFiles, skippedFiles, sqlScripts: parseScripts(named, skippedFiles) };
 }
 
 /** Throws a `UsageError` if checksums were recorded, and the files no longer have them. */
 export function readUnchanged(
   paths: readonly string[],
   recorded: readonly ScriptChecksum[] | undefined,
-): { sources: SourceFile[]; found: ScriptChecksum[] } {
+): { sources: SourceFile[]; skipped: SkippedFile[]; found: ScriptChecksum[] } {
   const missing = recorded && paths.find((path) => path !== NONE && !isThere(path));
   if (missing !== undefined) throw notRepeatable(`${missing} is missing`);
-  const sources = readSources(paths);
+  const { sources, skipped } = readSources(paths);
   const found = sources.map(({ name, text }) => ({
     path: name,
     sha256: createHash('sha256').update(text).digest('hex'),
   }));
   const change = recorded && changeBetween(recorded, found);
   if (change !== undefined) throw notRepeatable(change);
-  return { sources, found };
+  return { sources, skipped, found };
 }
 
 function changeBetween(

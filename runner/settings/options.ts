@@ -9,6 +9,7 @@ import {
 } from '../../cases/index.ts';
 import { STALENESS_SECONDS } from '../../cases/ledger/ledger-sql.ts';
 import type { SqlScript } from '../../cases/memory/scripts/parse-script.ts';
+import type { SkippedFile } from '../../cases/memory/scripts/source-file.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
@@ -113,6 +114,8 @@ export interface RunOptions extends NamedEvidence {
   readonly application?: Deployment;
   /** The files of `--scripts` when the run began. A result refers to them only by these. */
   readonly scriptFiles?: readonly ScriptChecksum[];
+  /** The other files of their folders at that time. */
+  readonly skippedFiles?: readonly SkippedFile[];
   /** Their content. It is saved only if the run has no `scriptFiles`, as those up to 0.11.0. */
   readonly sqlScripts?: readonly SqlScript[];
   /** An explicit plan; absent: generated from the nemeses and the seed. */

@@ -1,4 +1,5 @@
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { assertText, decodeText } from './decode-text.ts';
@@ -47,14 +48,27 @@ export function readBytes(flag: string, file: string, maxBytes: number): Uint8Ar
   }
 }
 
+/** The content of gzip, and any other bytes as they are. Throws a `UsageError`. */
+export function inflated(flag: string, file: string, bytes: Uint8Array, maxBytes: number) {
+  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b || bytes.length > maxBytes) return bytes;
+  try {
+    return gunzipSync(bytes, { maxOutputLength: maxBytes });
+  } catch (error) {
+    if (error instanceof RangeError) throw tooLarge(flag, `the content of ${file}`, maxBytes);
+    throw new UsageError(`${flag}: ${file} is incomplete or damaged: compress or copy it again`);
+  }
+}
+
+function tooLarge(flag: string, file: string, maxBytes: number): UsageError {
+  const limit = maxBytes < MIB ? `${maxBytes / KIB} KiB` : `${maxBytes / MIB} MiB`;
+  return new UsageError(
+    `${flag}: ${file} is larger than the limit of ${limit}: is it the right file?`,
+  );
+}
+
 /** Decodes the content of a file. Throws a `UsageError` if it is too large, or is not text. */
 export function decodeAtMost(flag: string, file: string, bytes: Uint8Array, maxBytes: number) {
-  if (bytes.length > maxBytes) {
-    const limit = maxBytes < MIB ? `${maxBytes / KIB} KiB` : `${maxBytes / MIB} MiB`;
-    throw new UsageError(
-      `${flag}: ${file} is larger than the limit of ${limit}: is it the right file?`,
-    );
-  }
+  if (bytes.length > maxBytes) throw tooLarge(flag, file, maxBytes);
   const text = decodeText(bytes);
   assertText(`${flag}: ${file}`, text);
   return text;

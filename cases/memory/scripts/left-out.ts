@@ -27,6 +27,9 @@ export const REASONS = {
   program: 'TiDB has no triggers, routines or events',
   unclosed: 'a quote or a comment is not closed',
   encoding: 'it is not valid UTF-8: convert the file, or dump it with --hex-blob',
+  csv: 'it is not CSV as Dumpling writes it by default: dump it again without CSV options',
+  fields: 'it has another number of fields than the first line',
+  header: 'it names a column that no table has',
   unknown: 'Wavetank does not run this kind of statement',
   command: "Wavetank does not run the client's commands",
   shell: 'it is a shell command',
@@ -65,12 +68,25 @@ export function whyLeftOut(sql: string, known?: string): string | undefined {
   if (tokens.at(-1)?.kind === 'unclosed') return REASONS.unclosed;
   if (kind === 'program' || beginsWith(sql, 'call')) return REASONS.program;
   if (beginsWith(sql, 'load', 'import', 'backup', 'restore')) return REASONS.files;
+  if (kind === 'other' && mentions(tokens, 'placement policy')) return REASONS.server;
   if (kind === 'other' && !beginsWith(sql, 'execute')) return REASONS.unknown;
   if (all.some(({ kind, text }) => kind === 'hint' && LIMIT_SETTING.test(text)))
     return REASONS.limits;
   const prepared = preparedIn(tokens);
   if (prepared !== undefined) return whyLeftOut(prepared);
   return whyNotConfined(tokens) ?? (keywordAt(tokens, 0) === 'set' ? whyNotSet(tokens) : undefined);
+}
+
+/** Policies belong to the server and are left out, so it would refuse a table that names one. */
+export function withoutPlacement(sql: string): string {
+  if (!beginsWith(sql, 'create table', 'create database', 'create schema')) return sql;
+  const tokens = codeTokensOf(sql);
+  return tokens.reduceRight((rest, token, at) => {
+    if (!hasKeywords(tokens, at, 'placement policy')) return rest;
+    const name = tokens[at + (isSymbol(tokens[at + 2], '=') ? 3 : 2)];
+    const first = keywordAt(tokens, at - 1) === 'default' ? tokens[at - 1] : token;
+    return name ? rest.slice(0, first?.start) + rest.slice(name.end) : rest;
+  }, sql);
 }
 
 function whyNotConfined(tokens: readonly Token[]): string | undefined {

@@ -91,6 +91,31 @@ a: 1
     const text = '-- +goose Up\nCREATE TABLE t (a INT);\n-- +goose Down\nDROP TABLE t;';
     expect(read('a.sql', text)).toEqual(['CREATE TABLE t (a INT)', REASONS.undoes]);
   });
+
+  test.each([
+    `--liquibase formatted sql\n\n--changeset o'brien:1\n--comment: it's new\nCREATE TABLE t (a INT);\n--rollback DROP TABLE t;\n--changeset a:2\nSELECT 1--1;`,
+    '--changeset a:1\nCREATE TABLE t (a INT)\n--rollback DROP TABLE t\n--changeset a:2\nSELECT 1--1',
+    'CREATE TABLE t (a INT);\n--> statement-breakpoint\nSELECT 1--1;',
+    'CREATE TABLE t (a INT);--> statement-breakpoint\nSELECT 1--1--> statement-breakpoint\n',
+  ])('of Liquibase or Drizzle has comments without a space (%#)', (text) => {
+    expect(read('a.sql', text)).toEqual(['CREATE TABLE t (a INT)', 'SELECT 1--1']);
+  });
+
+  test('keeps such a comment inside a string', () => {
+    const sql = "SELECT 'a;\n--changeset a:1\n'";
+    expect(stepsOf('a.sql', `${sql};--note`)).toEqual([{ line: 1, sql }]);
+  });
+
+  test('loses its placement policies, and its tables do not name them', () => {
+    const text = `/*T![placement] CREATE PLACEMENT POLICY p FOLLOWERS=2 */;
+CREATE DATABASE d DEFAULT PLACEMENT POLICY p;
+CREATE TABLE t (a INT) PLACEMENT POLICY=\`p\` COMMENT 'PLACEMENT POLICY=p'`;
+    expect(read('a.sql', text).map((sql) => sql.trim())).toEqual([
+      REASONS.server,
+      'CREATE DATABASE d',
+      "CREATE TABLE t (a INT) COMMENT 'PLACEMENT POLICY=p'",
+    ]);
+  });
 });
 
 test.each([
@@ -220,6 +245,20 @@ describe('files', () => {
       'm/V2__d.sql': 'CREATE INDEX i ON t (a)',
     };
     expect(groups(files, 'm')).toEqual(['m/V1__a.sql m/V1_1__b.sql m/V2__d.sql m/V10__c.sql']);
+  });
+
+  test.each([
+    ['1_t.up.sql', '1_t.down.sql', 'DROP TABLE t', true],
+    ['1_t/up.sql', '1_t/down.sql.gz', 'DROP TABLE t', true],
+    ['V1__t.sql', 'U1__t.sql', 'DROP TABLE t', true],
+    ['1_t.sql', '1_t_rollback.sql', 'DROP TABLE t', true],
+    ['1-t-up.sql', '1-t-down.sql', 'DROP TABLE t', true],
+    ['V1__t.sql', 'V2__index_for_drill_down.sql', 'CREATE INDEX i ON t (a)', false],
+    ['sales-drill-up.sql', 'sales-drill-down.sql', 'SELECT a FROM t', false],
+    ['schema.sql', 'drill.down.sql', 'SELECT a FROM t', false],
+  ])('beside %s: whether %s undoes a migration', (first, name, text, undoes) => {
+    const files = { [first]: 'CREATE TABLE t (a INT)', [name]: text };
+    expect(groups(files, '.')).toEqual([undoes ? first : `${first} ${name}`]);
   });
 
   test('of Dumpling run in the database that their names give', () => {

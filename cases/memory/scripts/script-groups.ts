@@ -6,11 +6,8 @@ import { groupBy } from '../../../base/group-by.ts';
 import { isPlainInsert, kindOf } from '../../../base/sql-text/kind.ts';
 import { definitionOf, renamedTables, tablesOf } from '../../../base/sql-text/tables.ts';
 import { codeTokensOf, keywordAt, quotedName } from '../../../base/sql-text/tokens.ts';
-import type { ScriptPiece, SourceFile } from './source-file.ts';
-
-interface SplitFile extends SourceFile {
-  readonly pieces: readonly ScriptPiece[];
-}
+import { REASONS } from './left-out.ts';
+import { decodedName, isMysqltest, type SplitFile, withoutGzip } from './source-file.ts';
 
 interface Member {
   readonly file: SplitFile;
@@ -27,14 +24,16 @@ interface Member {
 const STAGES = { migrations: 0, database: 1, tables: 2, views: 3, data: 4, rest: 5 };
 
 /** `001_users.sql`, Flyway's `V1_2__users.sql`, or Prisma's `20240101_users/migration.sql`. */
-const NUMBERED = /^(.*\/|)v?(\d+(?:[._]\d+)*)[^/]*(?:\/(?:migration|up)\.sql)?$/i;
+const NUMBERED = /^(.*\/|)v?(\d+(?:[._]\d+)*)[^/]*(?:\/(?:migration|up)\.sql(?:\.gz)?)?$/i;
 
 /** The files of Dumpling and mydumper have no USE, because their names have the database. */
-const DUMPED_DATABASE = /-schema-create\.sql$/;
-const DUMPED_VIEW = /-schema-view\.sql$/;
+const DUMPED_DATABASE = /-schema-create\.sql(?:\.gz)?$/;
+const DUMPED_VIEW = /-schema-view\.sql(?:\.gz)?$/;
+const DUMPED_SEQUENCE = /-schema-sequence\.sql(?:\.gz)?$/;
+const DUMPED_TABLE = /^(.*\/|)([^/.]+)\.[^/]+\.(?:sql|csv)$/i;
 
 export function groupFiles(files: readonly SplitFile[]): SplitFile[][] {
-  const isAlone = ({ name }: SplitFile): boolean => files.length === 1 || /\.test$/i.test(name);
+  const isAlone = ({ name }: SplitFile): boolean => files.length === 1 || isMysqltest(name);
   const members = inOrder(files.filter((file) => !isAlone(file)));
   link(members);
   const groups = [...new Set(members.map(({ group }) => group))];
@@ -46,7 +45,7 @@ export function groupFiles(files: readonly SplitFile[]): SplitFile[][] {
 
 /** The files that the user has named keep their order, and those of each folder are sorted. */
 function inOrder(files: readonly SplitFile[]): Member[] {
-  const dumped = new Set(files.flatMap(({ name }) => (DUMPED_DATABASE.test(name) ? [name] : [])));
+  const dumped = new Set(files.map(({ name }) => withoutGzip(name)));
   const members = files.map((file) => memberOf(withDumpedDatabase(file, dumped)));
   // Numbered files stay in their order. They may be migrations, but also seed data or queries.
   for (const series of seriesOf(members)) {
@@ -60,10 +59,14 @@ function inOrder(files: readonly SplitFile[]): Member[] {
 }
 
 function withDumpedDatabase(file: SplitFile, dumped: ReadonlySet<string>): SplitFile {
-  const [, folder, database = ''] = /^(.*\/|)([^/.]+)\.[^/]+\.sql$/.exec(file.name) ?? [];
+  const [, folder, database = ''] = DUMPED_TABLE.exec(withoutGzip(file.name)) ?? [];
   if (!dumped.has(`${folder}${database}-schema-create.sql`)) return file;
-  if (['mysql', 'sys'].includes(database)) return { ...file, pieces: [] };
-  return { ...file, pieces: [{ line: 1, sql: `USE ${quotedName(database)}` }, ...file.pieces] };
+  if (['mysql', 'sys'].includes(database))
+    return { ...file, pieces: [{ line: 1, sql: '', reason: REASONS.database }] };
+  return {
+    ...file,
+    pieces: [{ line: 1, sql: `USE ${quotedName(decodedName(database))}` }, ...file.pieces],
+  };
 }
 
 function memberOf(file: SplitFile): Member {
@@ -97,7 +100,7 @@ function memberOf(file: SplitFile): Member {
 
 function stageOf({ name, pieces }: SplitFile, isSchema: boolean): number {
   if (DUMPED_VIEW.test(name)) return STAGES.views;
-  if (DUMPED_DATABASE.test(name) || name.endsWith('-schema-sequence.sql')) return STAGES.database;
+  if (DUMPED_DATABASE.test(name) || DUMPED_SEQUENCE.test(name)) return STAGES.database;
   if (isSchema) return STAGES.tables;
   const inserts = pieces.some(({ sql }) => isPlainInsert(sql));
   return inserts ? STAGES.data : STAGES.rest;

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { ScriptCounts } from '../../../checker/contract/script-counts.ts';
 import type { RunSummary } from '../../../reports/model/run-summary.ts';
@@ -20,7 +21,7 @@ function folderWith(files: string | Record<string, string>): string {
     typeof files === 'string' ? { 'a.sql': files } : files,
   )) {
     mkdirSync(dirname(join(folder, 'sql', name)), { recursive: true });
-    writeFileSync(join(folder, 'sql', name), text);
+    writeFileSync(join(folder, 'sql', name), name.endsWith('.gz') ? gzipSync(text) : text);
   }
   return folder;
 }
@@ -108,6 +109,20 @@ test.each<[string, string | Record<string, string>]>([
     },
   ],
   [
+    'a compressed dump in CSV, with a placement policy',
+    {
+      metadata: 'Started dump at: 2025-01-01 00:00:00',
+      'p-placement-policy-create.sql.gz':
+        '/*T![placement] CREATE PLACEMENT POLICY `p` FOLLOWERS=2 */;',
+      'shop-schema-create.sql.gz':
+        'CREATE DATABASE `shop` /*T![placement] PLACEMENT POLICY=`p` */;',
+      'shop.t-schema.sql.gz':
+        'CREATE TABLE `t` (`a` int, `b` text) CHARSET=utf8mb3 /*T![placement] PLACEMENT POLICY=`p` */;',
+      'shop.t.000000000.csv.gz': '"a","b"\r\n1,"x\\ny"\r\n2,\\N\r\n3,"other"\r\n',
+      'sales-drill-down.sql': expectRows("SELECT a FROM shop.t WHERE b = 'x\\ny' OR b IS NULL", 2),
+    },
+  ],
+  [
     'two scripts that use the database test',
     Object.fromEntries(
       ['a.sql', 'b.sql'].map((name) => [
@@ -155,6 +170,30 @@ test.each([
     expect(summary).toMatchObject({ verdict: 'unknown', cause: expect.stringContaining(cause) });
   },
 );
+
+test.each([
+  [
+    'q.sql',
+    'SELECT 1; SELECT absent FROM d',
+    'no query of sql/q.sql ran: line 1 failed with error 1054',
+  ],
+  ['q.sql', 'INSERT INTO d VALUES (10); SELEC d FROM d', 'no query of sql/q.sql ran'],
+  ['q.sql', 'INSERT INTO d VALUES (10); UPDATE d SET absent = 1', 'no query of sql/q.sql ran'],
+  ['q.sql', 'SELECT WEIGHT_STRING(s) FROM v', 'failed with error 1235'],
+  ['q.sql', 'SELECT /*+ MAX_EXECUTION_TIME(9) */ d FROM d', 'line 1 was left out'],
+  ['shop.d.0.parquet', 'PAR1', 'sql/shop.d.0.parquet may hold rows or a schema'],
+  ['shop.d.0.csv', '"d"\n10,11', 'sql/shop.d.0.csv:2 was left out'],
+])('beside a script that passes, %s with %j leaves the run unknown', async (name, text, cause) => {
+  const setup = 'CREATE TABLE d (d INT); CREATE TABLE v (s TEXT); INSERT INTO d VALUES (1);';
+  const { summary } = await run({ 'a.sql': `${setup} SELECT * FROM d;`, [name]: text });
+  expect(summary).toMatchObject({ verdict: 'unknown', cause: expect.stringContaining(cause) });
+});
+
+test('a file without rows or a schema is named, and does not count as a script', async () => {
+  const files = { 'a.sql': THOUSAND_ROWS, 'README.md': '# Notes', 'b.sql': 'FLUSH PRIVILEGES' };
+  const { stdout } = await wavetankIn(folderWith(files), 'run', 'memory', ...FLAGS, '--seed=1');
+  expect(stdout).toMatch(/^✓ valid.* 2 of 2 ran .*sql\/README.md: left out, because/s);
+});
 
 test('a script that the time cuts short leaves the run unknown', async () => {
   const folder = folderWith(THOUSAND_ROWS + 'SELECT * FROM d;'.repeat(5000));

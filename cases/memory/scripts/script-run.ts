@@ -25,11 +25,13 @@ import { codeOf } from '../../../checker/errors/errors.ts';
 import { failureText, ignoreFailure } from '../../shared/responses.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { fillsTables, whyLeftOut } from './left-out.ts';
-import { isMysqltest, type ScriptFile, type SentStep, type SqlScript } from './parse-script.ts';
+import type { ScriptFile, SentStep, SqlScript } from './parse-script.ts';
 import { type PostponedStatement, PostponedStatements } from './postponed-statements.ts';
+import { queryRankOf } from './query-rank.ts';
 import { type PressureResult, type ScriptKnowledge, ScriptPressure } from './script-pressure.ts';
 import { ScriptSession, type ScriptSite } from './script-session.ts';
 import { ScriptTally } from './script-tally.ts';
+import { isMysqltest } from './source-file.ts';
 import { type StatementTraits, traitsOf, unfixesTime } from './statement-traits.ts';
 
 /** This makes NOW() deterministic, also after a script has returned to the server's clock. */
@@ -75,13 +77,14 @@ export class ScriptRun {
   /** Rejects if the server fails before the script's first statement. */
   async run(): Promise<ScriptProgress> {
     const { script, site, tally, pressure } = this;
+    for (const file of script.skipped ?? []) tally.skip(file);
     site.tables.forget();
     await site.tables.prepare({ setup: [], isScript: true });
     try {
       await this.session.send(`CREATE DATABASE ${quotedName(script.database)}`);
       for (const file of script.files) {
         if (!(await this.runFile(file))) break;
-        tally.counts.whole++;
+        tally.endFile();
       }
       await this.catchUp(this.postponed.takeAll(), 'ROLLBACK');
     } catch (error) {
@@ -113,7 +116,7 @@ export class ScriptRun {
       if (!this.mayGoOn) return false;
       tally.line = step.line;
       if ('sql' in step) await this.runStep(step);
-      else tally.leaveOut(step.reason, step.fillsTables === true);
+      else tally.leaveOut(step.reason, step.fillsTables === true, step.queryRank);
     }
     return true;
   }
@@ -131,11 +134,12 @@ export class ScriptRun {
     await this.pressure.secrets?.note(executed);
     const isPressured = ['read', 'write', 'description'].includes(kindOf(executed));
     const error = await (isPressured ? this.runOnRows(sql, executed) : this.runOnce(sql));
-    if (error === undefined) return;
+    if (error === undefined) return this.tally.succeed(queryRankOf(executed));
     const code = codeOf(error);
     this.isDisturbed ||= code >= FIRST_CLUSTER_ERROR;
     const losesData = code === ER.NO_SUCH_TABLE || fillsTables(executed);
-    this.tally.fail(this.site.redacts ? redactError(error) : error, losesData, mayFail === true);
+    const shown = this.site.redacts ? redactError(error) : error;
+    this.tally.fail(shown, losesData, mayFail === true, queryRankOf(executed));
   }
 
   /** Writes out the text of `PREPARE s FROM @text`, which only the server knows. */

@@ -20,3 +20,31 @@ export interface ScriptPiece {
   /** Whether the file says that it fails. */
   readonly mayFail?: true;
 }
+
+export interface SplitFile extends SourceFile {
+  readonly pieces: readonly ScriptPiece[];
+}
+
+/** A file of a named folder that does not run. */
+export interface SkippedFile {
+  readonly name: string;
+  /** It completes "left out, because". */
+  readonly reason: string;
+  /** Whether the scripts may lack tables or rows without it. */
+  readonly mayHoldData: boolean;
+}
+
+export function isMysqltest(name: string): boolean {
+  return /\.test$/i.test(withoutGzip(name));
+}
+
+export function withoutGzip(name: string): string {
+  return name.replace(/\.gz$/i, '');
+}
+
+/** In the name of a file, Dumpling writes a dot in the name of a table or database as `%2E`. */
+export function decodedName(part: string): string {
+  return part.replaceAll(/%([\dA-F]{2})/g, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+}
