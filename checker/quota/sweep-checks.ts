@@ -131,10 +131,15 @@ function remarksOnResults(executions: readonly ExecutionRecord[]): string {
 
 function checkComplete(
   collector: CheckCollector,
-  { executions, abortReason }: SweepEvidence,
+  { executions, abortReason, emptyTables = [] }: SweepEvidence,
 ): number {
   const breaches = executions.filter(isBreaching).length;
   if (abortReason !== undefined) collector.inconclusive(abortReason);
+  else if (emptyTables.length > 0)
+    collector.inconclusive(
+      `there are no rows in ${emptyTables.join(', ')}, so the sweep says nothing about your data: ` +
+        'insert rows before the query, or use a server that has them',
+    );
   else if (breaches === 0)
     collector.inconclusive('the query was not seen to exceed any quota, so nothing was tested');
   return breaches;

@@ -23,6 +23,8 @@ export interface SweepEvidence extends Expectations {
   readonly sources: Sources;
   /** Why the sweep ended early, if it did. */
   readonly abortReason?: string | undefined;
+  /** The tables of the query that have no rows. */
+  readonly emptyTables?: readonly string[];
   /** Those in the server's log. */
   readonly alarms?: readonly ExecutionRecord[];
 }

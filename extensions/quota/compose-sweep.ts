@@ -29,7 +29,7 @@ const NO_USAGE =
 
 /** Gathers the evidence from outside the connection, and runs the checks. */
 export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<TargetSweep> {
-  const { target, request, remedies, untriedRemedies, abortReason } = sweep;
+  const { target, request, remedies, untriedRemedies, abortReason, emptyTables } = sweep;
   const records = await completeRecords(sweep);
   const executions = records.map(storedPartOf);
   const hasSpilled = executions.some(
@@ -49,6 +49,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     throttles: target.throttles,
     sources,
     abortReason,
+    emptyTables,
   });
   const lacksUsage = executions.some((one) => hasResult(one) && one.memoryBytes === undefined);
   const gaps = [
@@ -62,6 +63,10 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
   const measured = executions.filter(({ remedy }) => remedy === undefined);
   const sufficientQuotaBytes = sufficientQuota(sweep.steps, measured);
   const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps, measured);
+  const advice = {
+    ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),
+    ...(inMemoryQuotaBytes !== undefined && { inMemoryQuotaBytes }),
+  };
   return {
     server: target.name,
     version,
@@ -69,8 +74,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     ...(target.isSimulated && { isEstimate: true }),
     verdict: compose(checks).verdict,
     executions,
-    ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),
-    ...(inMemoryQuotaBytes !== undefined && { inMemoryQuotaBytes }),
+    ...(emptyTables.length > 0 ? { emptyTables } : advice),
     spillSwitchesOff: sweep.spillSwitchesOff,
     remedies,
     ...(untriedRemedies.length > 0 && { untriedRemedies }),

@@ -1,6 +1,7 @@
 import { ER } from '../../base/error-codes.ts';
 import { isOrdered } from '../../base/sql-text/nondeterminism.ts';
-import { hasKeywords, isSymbol } from '../../base/sql-text/tokens.ts';
+import { writtenTablesOf } from '../../base/sql-text/tables.ts';
+import { hasKeywords, isSymbol, withoutHints } from '../../base/sql-text/tokens.ts';
 import { span } from '../../base/virtual-time.ts';
 import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
 import type { SecretColumns } from '../../cases/memory/scripts/secret-columns.ts';
@@ -31,6 +32,8 @@ import { definitionsFor, secretsOf } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
 
 const ERROR_CHARACTERS = 300;
+/** A view may take long to find its first row. It then counts as filled. */
+const FIRST_ROW_LIMIT_MS = 5000;
 const SPILL_SWITCHES = [
   'tidb_enable_tmp_storage_on_oom',
   'tidb_enable_parallel_hashagg_spill',
@@ -99,6 +102,17 @@ export class QueryRunner {
     const query = secrets.mask(file.query.sql);
     const plan = isSafe ? await planOf(session, query).catch(ignoreFailure) : '';
     return { plan: plan ?? '', definitions, secrets };
+  }
+
+  /** The tables of the query that have no row in the snapshot of the sweep. */
+  async emptyTables(): Promise<string[]> {
+    const empty: string[] = [];
+    for (const table of writtenTablesOf(withoutHints(this.file.query.tokens))) {
+      const sql = `SELECT /*+ MAX_EXECUTION_TIME(${FIRST_ROW_LIMIT_MS}) */ 1 FROM ${table} LIMIT 1`;
+      const result = await this.connection.session.execute(sql).catch(ignoreFailure);
+      if (result?.rows.length === 0) empty.push(table);
+    }
+    return empty;
   }
 
   /** The settings that keep operators from spilling in this session. */

@@ -51,3 +51,14 @@ test('the advice is above every measured peak of a query that cannot spill', asy
   expect(target?.sufficientQuotaBytes).toBeGreaterThan(Math.max(...peaks));
   expect(target?.inMemoryQuotaBytes).toBeGreaterThan(Math.max(...peaks));
 });
+
+test('a sweep of a query with an empty table is unknown, names it, and advises nothing', async () => {
+  const folder = temporaryFolder();
+  const sql = `CREATE TABLE shop (id INT); INSERT INTO shop VALUES (1); CREATE TABLE sale (shop INT);
+WITH s AS (SELECT * FROM shop) SELECT id, COUNT(*) FROM s LEFT JOIN sale ON shop = id GROUP BY id`;
+  writeFileSync(join(folder, 'empty.sql'), sql);
+  const { stdout, exitCode } = await wavetankIn(folder, 'quota', 'empty.sql', '--rounds=1');
+  expect(exitCode).toBe(3);
+  expect(stdout).toContain('no rows in sale,');
+  expect(stdout).not.toMatch(/or more|is enough/);
+});

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { readQueryFile } from './read-query-file.ts';
 
@@ -21,4 +22,9 @@ test('bytes that are not UTF-8 are refused with their line, except in a comment'
 
 test('a valid file may search for the replacement character', async () => {
   expect((await read("SELECT '\ufffd'", 'utf8')).query.sql).toBe("SELECT '\ufffd'");
+});
+
+test('a file may be compressed with gzip, and have the comments of Liquibase', async () => {
+  writeFileSync(join(folder, 'q.sql.gz'), gzipSync("--changeset o'brien:1\nSELECT 1"));
+  expect((await readQueryFile(join(folder, 'q.sql.gz'))).query.sql).toBe('SELECT 1');
 });

@@ -1,7 +1,7 @@
 import { lexemesOf } from '../../base/sql-text/lexer.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { isWellEncoded } from '../../runner/settings/decode-text.ts';
-import { decodeAtMost, readBytes } from '../../runner/settings/read-text.ts';
+import { decodeAtMost, inflated, readBytes } from '../../runner/settings/read-text.ts';
 import { RefusedSql } from './guard/tokens.ts';
 import { QueryFile } from './query-file.ts';
 
@@ -13,11 +13,13 @@ const NOT_UTF8 =
   'this line is not valid UTF-8: convert the file from its encoding, as with ' +
   'iconv -f GBK -t UTF-8, and dump binary columns with --hex-blob';
 
-/** Reads a file, or standard input for `-`. Throws a `UsageError`. */
+/** Reads a file, or standard input for `-`, which may be in gzip. Throws a `UsageError`. */
 export async function readQueryFile(name: string): Promise<QueryFile> {
   const isPiped = name === '-';
-  const bytes = isPiped ? await standardInput() : readBytes('quota', name, MAX_FILE_BYTES);
-  const text = decodeAtMost('quota', isPiped ? 'standard input' : name, bytes, MAX_FILE_BYTES);
+  const saved = isPiped ? await standardInput() : readBytes('quota', name, MAX_FILE_BYTES);
+  const source = isPiped ? 'standard input' : name;
+  const bytes = inflated('quota', source, saved, MAX_FILE_BYTES);
+  const text = decodeAtMost('quota', source, bytes, MAX_FILE_BYTES);
   const shown = isPiped ? 'stdin' : name;
   if (!isWellEncoded(bytes)) assertOnlyCommentsDamaged(shown, text);
   return new QueryFile(shown, text);

@@ -77,6 +77,7 @@ export class Sweep {
   readonly steps: QuotaStep[] = [];
   readonly remedies: TargetSweep['remedies'][number][] = [];
   spillSwitchesOff: readonly string[] = [];
+  emptyTables: readonly string[] = [];
   readonly untriedRemedies: { setting: string; why: string }[] = [];
   abortReason: string | undefined = undefined;
 
@@ -97,11 +98,13 @@ export class Sweep {
     try {
       Object.assign(this, await runner.describe());
       this.spillSwitchesOff = await runner.spillSwitchesOff();
+      this.emptyTables = await runner.emptyTables();
       await this.sweepQuotas();
       // Just below the boundary, a query may complete by chance.
       const failing = quotaForRemedies(this.steps);
       await this.searchBoundaries();
-      if (this.request.settings.triesRemedies && failing) await this.tryRemedies(failing);
+      const mayAdvise = this.request.settings.triesRemedies && this.emptyTables.length === 0;
+      if (mayAdvise && failing) await this.tryRemedies(failing);
       const isProbed = !this.target.isServed && !this.target.onlyLogs;
       for (const quota of isProbed ? probingQuotas(this.steps, this.request.settings) : [])
         await this.step(quota);

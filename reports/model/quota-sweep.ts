@@ -55,6 +55,8 @@ export interface TargetSweep {
   readonly sufficientQuotaBytes?: number;
   /** The smallest quota at and above which no execution spilled or failed; absent if unknown. */
   readonly inMemoryQuotaBytes?: number;
+  /** The tables of the query that had no rows. If there are any, the sweep advises no quota. */
+  readonly emptyTables?: readonly string[];
   /** The settings that were off and kept operators from spilling. */
   readonly spillSwitchesOff?: readonly string[];
   /** The remedies under which every execution completed, at a quota where the query had failed. */

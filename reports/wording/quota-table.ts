@@ -145,6 +145,7 @@ function remarksOn(executions: readonly Execution[]): string[] {
 
 /** The answer to "which quota does it need, and what helps?", in sentences. */
 export function conclusionsOf(target: TargetSweep): string[] {
+  if (target.emptyTables !== undefined) return [];
   const { executions, sufficientQuotaBytes: sufficient, remedies } = target;
   const { inMemoryQuotaBytes: inMemory, spillSwitchesOff = [] } = target;
   const plain = executions.filter(({ remedy }) => remedy === undefined);
