@@ -16,6 +16,7 @@ async function savedRun() {
   mkdirSync(file(''));
   writeFileSync(file('1.sql'), SETUP);
   writeFileSync(file('2.sql'), 'SELECT a FROM t ORDER BY a;');
+  writeFileSync(file('README.md'), 'Notes');
   const { stdout } = await wavetankIn(folder, 'run', 'memory', ...FLAGS, '--seed=1', '--json');
   return { folder, file, run: join(folder, JSON.parse(stdout).runDir) };
 }

@@ -23,7 +23,8 @@ export async function findingOnDisk(
 }
 
 /** A run that ended early has added its end to its options, and one with scripts their checksums. */
-function textOf({ stopAtUs: _, scriptFiles: __, ...options }: RunOptions): string {
+function textOf(all: RunOptions): string {
+  const { stopAtUs: _, scriptFiles: __, skippedFiles: ___, ...options } = all;
   return JSON.stringify(options);
 }
 
