@@ -10,20 +10,28 @@ const POINTS = 8;
 
 /**
  * Finds when a failure became inevitable, by bisection: the run is repeated up to a point in time
- * and re-randomized there. Returns undefined if the failure has no timestamp, or if the budget ran
- * out before the first result.
+ * and has another timing from there on. Returns undefined if the failure has no timestamp, or if
+ * the first branches decide nothing.
+ *
+ * @param runBranch runs the failing run itself if it is given no branch
  */
 export async function pointOfNoReturn(
   { violationAtUs }: FailingRun,
   failedCheck: FailedCheck,
-  runBranch: (branch: Branch) => Promise<TrialAnswer | undefined>,
+  runBranch: (branch?: Branch) => Promise<TrialAnswer | undefined>,
 ): Promise<PointOfNoReturn | undefined> {
   if (violationAtUs === undefined || violationAtUs <= 0) return undefined;
+  const original = await runBranch();
+  if (original === undefined) return undefined;
   const failedFrom = async (atUs: number): Promise<number | undefined> => {
     const salts = Array.from({ length: BRANCHES }, (_, i) => i + 1);
     const results = await Promise.all(salts.map((salt) => runBranch({ atUs, salt })));
     if (results.includes(undefined)) return undefined;
-    return results.filter((result) => result && findFailure(failedCheck, result)).length;
+    const { length } = results.filter((result) => result && findFailure(failedCheck, result));
+    const hasPassed = results.some(
+      (result) => result && passes(failedCheck, result) && hasAllOperations(result, original),
+    );
+    return length === BRANCHES || hasPassed ? length : undefined;
   };
   let failed = await failedFrom(0);
   if (failed === undefined) return undefined;
@@ -41,4 +49,18 @@ export async function pointOfNoReturn(
     }
   }
   return { lostAtUs, openAtUs, branches: BRANCHES, failed };
+}
+
+/** Another harm of the same rule is no pass. */
+function passes({ check, rule }: FailedCheck, branch: TrialAnswer): boolean {
+  return branch.verdict !== 'unknown' && findFailure({ check, rule }, branch) === undefined;
+}
+
+/** A branch that has ended before one of the operations may lack the one that fails. */
+function hasAllOperations(branch: TrialAnswer, original: TrialAnswer): boolean {
+  const { completed = {}, operations } = original;
+  return (
+    branch.operations >= operations &&
+    Object.entries(completed).every(([key, times]) => (branch.completed?.[key] ?? 0) >= times)
+  );
 }

@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
@@ -27,6 +27,7 @@ import { runNamed } from '../shared/saved-run.ts';
 import type { KeptScenario } from './keep.ts';
 import type { NotReproduced } from './shrink.ts';
 import type { ShrinkFlags } from './shrink-options.ts';
+import { shrunkBySoak } from './shrunk-by-soak.ts';
 
 /** A shorter budget is used up by starting the workers. */
 const BUDGET_MIN_MS = 2000;
@@ -53,7 +54,8 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     const keep = flags.keep && (await keeperOf(saved, flags));
     return (await loadExtension('serverFindings')).shrinkFindings(saved, flags, budgetMs, keep);
   }
-  const folder = await runNamed(run, flags);
+  const named = await runNamed(run, flags);
+  const folder = failure === undefined ? shrunkBySoak(named, run) : named;
   const { shrink } = await import('./shrink.ts');
   const { ShrinkProgress } = await import('./shrink-progress.ts');
   const farewell =
@@ -69,9 +71,9 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     stop,
     warn,
     watcher: progress,
-    begin: (chosenMs, trialMs) => {
+    begin: (chosenMs, trialMs, earlier) => {
       budgetMs = chosenMs;
-      progress.begin(folder.path, chosenMs, trialMs);
+      progress.begin(folder.path, chosenMs, trialMs, earlier);
     },
     smaller: (found) => progress.smaller(found),
   }).finally(() => work.end());
@@ -147,6 +149,9 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
     );
   const sizes = [
     { name: 'before', lines: [formatRunSize(before)] },
+    ...(report.continuedFrom
+      ? [{ name: 'start', lines: [`${formatRunSize(report.continuedFrom)}, as shrunk earlier`] }]
+      : []),
     { name: 'now', lines: [formatRunSize(after)] },
     {
       name: 'search',
@@ -165,16 +170,12 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
   );
 }
 
-/** The shrunk run is a saved run too, but its failures have other numbers. */
 function howToContinue(
-  { ending, run, report, wallSeconds, failure }: ShrinkReport,
+  { ending, run, wallSeconds, failure }: ShrinkReport,
   look: TextOptions,
 ): string[] {
   if (ending === 'complete') return [];
-  const longer = { budget: `${Math.ceil((LONGER_BUDGET * wallSeconds) / 60)}m` };
-  const command =
-    report === undefined || failure !== undefined
-      ? formatCommand('shrink', [run], { ...(failure && { failure }), ...longer })
-      : formatCommand('shrink', [dirname(join(run, report))]);
+  const budget = `${Math.ceil((LONGER_BUDGET * wallSeconds) / 60)}m`;
+  const command = formatCommand('shrink', [run], { ...(failure && { failure }), budget });
   return [commandLines('to continue', command, look)];
 }

@@ -20,9 +20,10 @@ export class ShrinkProgress implements TrialWatcher {
   constructor(private readonly say: (text: string) => void) {}
 
   /** @param trialMs the wall time that the saved run took up to its failure */
-  begin(path: string, budgetMs: number, trialMs: number): void {
+  begin(path: string, budgetMs: number, trialMs: number, earlier?: FailingRun): void {
     this.budgetMs = budgetMs;
     this.say(`shrinking ${path}, with a budget of ${formatDuration(budgetMs * 1000)}`);
+    if (earlier) this.say(`continuing from ${formatRunSize(sizeOfRun(earlier))}`);
     if (trialMs < SLOW_MS) return;
     const cost = `a full trial takes about ${span(Math.round(trialMs / 1000) * 1e6)}`;
     const advice =

@@ -84,6 +84,31 @@ test('a run is shrunk to one that fails again, and passes without the defect', a
   expect(refused.exitCode).toBe(2);
 });
 
+test('after a soak, shrink continues from the run that the soak has begun to shrink', async () => {
+  const project = temporaryFolder();
+  const inProject = (line: string) =>
+    execa(process.execPath, [PROGRAM, ...line.split(' ')], { cwd: project, reject: false });
+  const flags = '--run-time=1s --concurrency=4 --nemesis=none --bug=txn.pointGetSkipsLock';
+  const soak = await inProject(
+    `soak bank --seeds=1..3 --jobs=1 --folder=store/soak/a ${flags} --json`,
+  );
+  const [{ runDir, count }] = JSON.parse(soak.stdout).failures;
+  const run = join('store/soak/a', runDir);
+  const file = join(project, run, 'shrunk/shrink.json');
+  const earlier = JSON.parse(readFileSync(file, 'utf8')) as ShrinkReport;
+  writeFileSync(file, JSON.stringify({ ...earlier, ending: 'time' }));
+  // The example of the failure is not the last run.
+  expect([count > 1, runDir]).toEqual([true, expect.not.stringMatching(/-3$/)]);
+  const { stdout, stderr } = await inProject('shrink --jobs=1 --json');
+  expect(stderr).toContain('continuing from');
+  expect(JSON.parse(stdout)).toMatchObject({
+    run,
+    before: earlier.before,
+    continuedFrom: earlier.after,
+    report: expect.stringContaining('report.html'),
+  });
+});
+
 test('any failure of a run is chosen by its number in the result', async () => {
   const project = temporaryFolder();
   const old = ['--tidb-version=v5.5.0-nightly', '--quota-probe=on', '--nemesis=none'];

@@ -1,5 +1,6 @@
-import { relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { ifPossible } from '../../base/if-possible.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-report.ts';
@@ -17,9 +18,10 @@ import { type FailingRun, type FirstFailing, idleAmong } from '../../runner/shri
 import { firstCuts, reduce } from '../../runner/shrink/reduce.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
 import { endedAfter } from '../../runner/shrink/timeline.ts';
-import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
+import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { whyUnfinished } from '../../runner/store/run-status.ts';
 import {
+  readShrinkReport,
   shrunkFolder,
   writeShrinkReport,
   writeShrunkRun,
@@ -85,8 +87,11 @@ interface ShrinkRequest {
   readonly jobs: number;
   /** Aborted on interruption: the smallest run so far is saved. */
   readonly stop: AbortSignal;
-  /** Called first, with the budget and the wall time of the saved run up to its failure, in ms. */
-  readonly begin?: (budgetMs: number, trialMs: number) => void;
+  /**
+   * Called first, with the budget and the wall time of the saved run up to its failure, in ms, and
+   * with the shrunk run from which it continues.
+   */
+  readonly begin?: (budgetMs: number, trialMs: number, earlier?: FailingRun) => void;
   readonly watcher?: TrialWatcher;
   /** Called with each smaller run that still fails. */
   readonly smaller: (run: FailingRun) => void;
@@ -102,16 +107,49 @@ export interface NotReproduced {
 }
 
 /**
- * Shrinks a simulated run and writes the result into its folder. Throws a `UsageError` for a run
- * that did not fail, or that cannot be run again.
+ * Shrinks a simulated run and writes the result into its folder. It continues an earlier search that
+ * was cut short. Throws a `UsageError` for a run that did not fail, or that cannot be run again.
  */
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
+  const original = await failureIn(request.folder, request.failure ?? 1);
+  const earlier = original.traceChange ? undefined : await unfinishedSearch(request);
+  const continued = earlier && (await search(request, original, earlier));
+  // After a change to the user's case, the original run may fail although the smaller one does not.
+  const isOutdated = continued && 'failedCheck' in continued && continued.result !== undefined;
+  return continued && !isOutdated ? continued : search(request, original);
+}
+
+/** The smallest run that an earlier search has saved. */
+interface EarlierRun extends SavedFailure {
+  /** The path of its page. */
+  readonly page: string;
+}
+
+async function unfinishedSearch({
+  folder,
+  failure = 1,
+}: ShrinkRequest): Promise<EarlierRun | undefined> {
+  const found = ifPossible(() => readShrinkReport(folder.path));
+  // The failures of a shrunk run have other numbers.
+  if (!found?.report || found.ending === 'complete' || Math.max(found.failure ?? 1, failure) > 1)
+    return undefined;
+  const page = join(folder.path, found.report);
+  // The user may have deleted that run.
+  const saved = await failureIn(new RunFolder(dirname(page)), 1).catch(() => undefined);
+  return saved && { ...saved, page };
+}
+
+async function search(
+  request: ShrinkRequest,
+  original: SavedFailure,
+  earlier?: EarlierRun,
+): Promise<ShrinkReport | NotReproduced> {
   const { folder, stop, smaller, warn, failure = 1 } = request;
   const startedMs = performance.now();
-  const saved = await failureIn(folder, failure);
-  const { start, failedCheck, wallSeconds, trialMs, traceChange } = saved;
+  const { failedCheck, traceChange } = original;
+  const { start, wallSeconds, trialMs } = earlier ?? original;
   const { budgetMs = defaultBudgetMs(trialMs) } = request;
-  request.begin?.(budgetMs, trialMs);
+  request.begin?.(budgetMs, trialMs, earlier?.start);
   if (traceChange !== undefined) warn(describeTraceChange(traceChange));
   const timeoutMs = trialTimeoutMs(wallSeconds);
   const sought = { failedCheck, mayBeHidden: failure > 1 };
@@ -137,8 +175,8 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
       reduced === start ? await confirm(trials, start, failedCheck, explaining) : reduced;
     if ('failedCheck' in best) return best;
     const paths = writeShrunkRun(folder.path, best.options);
-    const page = best === start ? undefined : await savedPage(trials, best, folder, explaining);
-    const quota = quotaChange(start, best);
+    const page = best === start ? earlier?.page : await savedPage(trials, best, folder, explaining);
+    const quota = quotaChange(original.start, best);
     const noReturn = await pointOfNoReturn(best, failedCheck, (branch) =>
       trials.run(best.options, branching, branch),
     );
@@ -154,7 +192,8 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
       run: folder.path,
       ...(failure > 1 && { failure }),
       ending,
-      before: sizeOfRun(start),
+      before: sizeOfRun(original.start),
+      ...(earlier && { continuedFrom: sizeOfRun(start) }),
       after: sizeOfRun(best),
       ...(quota && { quota }),
       contributions,

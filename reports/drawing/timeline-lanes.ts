@@ -212,7 +212,11 @@ export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
       hint: `before ${then} other timing can avoid the failure`,
       look: 'plain',
     },
-    { ...lost, hint: `from ${then} on, all tried random choices end in the failure`, look: 'down' },
+    {
+      ...lost,
+      hint: `from ${then} on, every timing that was tried ends in the failure`,
+      look: 'down',
+    },
   ];
   return [...lanes, { name: 'outcome', isNode: false, spans: spans.slice(lostAtUs > 0 ? 0 : 1) }];
 }

@@ -26,13 +26,15 @@ export interface ShrinkReport extends Omit<FailedCheck, 'atUs'> {
   readonly ending: 'complete' | 'time' | 'stopped';
   /** Size of the original run: `faults`, `clients`, `nodes`, `operations` and `seconds`. */
   readonly before: RunSize;
+  /** Size of the earlier shrunk run from which the search continued; absent if there was none. */
+  readonly continuedFrom?: RunSize;
   /** Size of the shrunk run. */
   readonly after: RunSize;
   /** The memory quota in bytes, `before` and `after`, if a lower one replaced hours of growth. */
   readonly quota?: { readonly before: number; readonly after: number };
   /** How each remaining fault and seeded defect contributes to the failure. */
   readonly contributions: readonly Contribution[];
-  /** When the failure became inevitable; absent if it has no timestamp or the budget ran out. */
+  /** When the failure became inevitable; absent if runs with another timing did not show that. */
   readonly noReturn?: PointOfNoReturn;
   /** Number of trial runs. */
   readonly trials: number;
@@ -85,9 +87,9 @@ export interface FailureThreshold extends Boundary {
 
 /** When a failure became inevitable; virtual µs from the start of the safety phase. */
 export interface PointOfNoReturn {
-  /** Every branch re-randomized at this time failed. 0: every branch fails from the start. */
+  /** Every branch with another timing from here on failed. 0: every branch fails from the start. */
   readonly lostAtUs: number;
-  /** The latest time at which a re-randomized branch passed; absent if none did. */
+  /** The latest time from which a branch passed with the same operations; absent if none did. */
   readonly openAtUs?: number;
   /** Branches tried at each time. */
   readonly branches: number;

@@ -35,7 +35,7 @@ export function describeNoReturn({
   if (noReturn === undefined) return [];
   const { lostAtUs, openAtUs, branches } = noReturn;
   if (openAtUs === undefined)
-    return [`The failure is no race: it recurred in all ${branches} runs with other timing.`];
+    return [`The failure recurred in all ${branches} runs with other timing.`];
   const when = lostAtUs > seconds * 1e6 ? ', while the last operations end' : '';
   const [from, until] = [span(openAtUs), span(lostAtUs)];
   const later = from === until ? `at ${until}` : `between ${from} and ${until}`;

@@ -1,5 +1,4 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
-import { Rng } from '../../cluster/sim/rng.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { actingTimes } from '../../reports/wording/plan-outcome.ts';
 import { type Observer, type PhasesInput, UNWATCHED } from '../phases/input-and-result.ts';
@@ -19,6 +18,8 @@ export interface TrialAnswer {
   readonly failures: readonly FailedCheck[];
   /** Operations of the workload, whatever their outcome, and those still in flight. */
   readonly operations: number;
+  /** The completed ones by client and name, as in `3 transfer`. */
+  readonly completed?: Readonly<Record<string, number>>;
   /** When each fault of its plan first acted, from the start of the safety phase; or null. */
   readonly actedAtUs?: readonly (number | null)[];
   readonly exercised?: Exercised;
@@ -28,7 +29,7 @@ export interface TrialAnswer {
   readonly interrupted: boolean;
 }
 
-/** A run that follows another up to a point in time, and is re-randomized there. */
+/** A run that follows another up to a point in time, and has another timing from there on. */
 export interface Branch {
   /** Virtual µs from the start of the safety phase. */
   readonly atUs: number;
@@ -45,8 +46,13 @@ export async function trial(
 ): Promise<TrialAnswer> {
   let interrupted = false;
   const before = process.cpuUsage();
-  const observer = {
+  const completed: Record<string, number> = {};
+  const observer: Observer = {
     ...UNWATCHED,
+    operation({ process: client, f }) {
+      const key = `${client} ${f}`;
+      completed[key] = (completed[key] ?? 0) + 1;
+    },
     step,
     stopping() {
       interrupted ||= stopping();
@@ -55,7 +61,7 @@ export async function trial(
   };
   const loaded = await loadDefinitions(options);
   const assembled = assemble(loaded.options, observer, drain, loaded.kind);
-  const input = branch === undefined ? assembled : branching(assembled, options.seed, branch);
+  const input = branch === undefined ? assembled : branching(assembled, branch);
   const result = await runPhasesOnNode(input);
   const { checks, tally, planStartUs } = result;
   const { ok, fail, info } = tally.operations;
@@ -65,6 +71,7 @@ export async function trial(
     verdict: compose(checks).verdict,
     failures: failuresIn(checks, planStartUs),
     operations: ok + fail + info + tally.unfinished,
+    completed,
     actedAtUs: actingTimes(result.plan.faults, result.faults, planStartUs),
     exercised: exercisedIn(result),
     cpuSeconds: (user + system) / 1e6,
@@ -72,26 +79,10 @@ export async function trial(
   };
 }
 
-/** Reseeds the clients' actions and the network's latencies at the branch point. */
-function branching(
-  input: ReturnType<typeof assemble>,
-  seed: string,
-  { atUs, salt }: Branch,
-): PhasesInput {
+/** Reseeds only the network's latencies, so that each client chooses the same operations. */
+function branching(input: ReturnType<typeof assemble>, { atUs, salt }: Branch): PhasesInput {
   const { cluster } = input;
-  const streams: Rng[] = [];
   const safetyBegins = (startUs: number): void =>
-    cluster.at(startUs + atUs, () => {
-      cluster.reseedNetwork(salt);
-      for (const stream of streams) stream.reseed(salt);
-    });
-  return {
-    ...input,
-    random(label) {
-      const stream = new Rng(seed, label);
-      streams.push(stream);
-      return stream;
-    },
-    observer: { ...input.observer, safetyBegins },
-  };
+    cluster.at(startUs + atUs, () => cluster.reseedNetwork(salt));
+  return { ...input, observer: { ...input.observer, safetyBegins } };
 }
