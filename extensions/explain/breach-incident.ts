@@ -1,14 +1,16 @@
 import { count, counted } from '../../base/counted.ts';
-import { formatCommand } from '../../base/format-command.ts';
 import { parseTidbSize } from '../../base/size.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/terminal/terminal.ts';
 import { bytes } from '../../reports/wording/wording.ts';
 import type { LoggedBreach } from './breach.ts';
+import { type BreachFacts, limitAdvice, nextCommand } from './breach-advice.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
+import { serverLines } from './known-bug.ts';
 import type { ReachedLimit } from './limit-error.ts';
 import { losesSession, runtimeErrorOf } from './logged-violations.ts';
+import { describeOperators } from './operators.ts';
 
 /** Describes a breach, without any figure or ending that the log does not have. */
 
@@ -18,15 +20,14 @@ type Ending = Incident['ending'];
 const ERROR_CHARS = 400;
 const INFERRED = 'some of these entries name no connection, and were matched by time and quota';
 
-const MEASURE = formatCommand('quota', ['query.sql'], { target: { placeholder: 'mysql://…' } });
-
 /** A bug that is recognisable by its stack trace. */
 const KNOWN_CRASH: readonly Line[] = [
   ['known bug', 'a quota breach in an index merge crashes v6.5.0 (tidb#40877)'],
-  ['try', 'upgrade to v6.5.1 or later; until then, add the hint NO_INDEX_MERGE()'],
+  ['upgrade', 'It is fixed in v6.5.1.'],
+  ['try', 'until then, the hint NO_INDEX_MERGE()'],
 ];
 
-export function breachIncident(breach: LoggedBreach, node: string): Incident {
+export function breachIncident(breach: LoggedBreach, node: string, facts: BreachFacts): Incident {
   const { connection, sql, digest, crash, first } = breach;
   const ending = endingOf(breach);
   const subject = connection === '' ? 'a statement' : `connection ${connection}`;
@@ -35,13 +36,17 @@ export function breachIncident(breach: LoggedBreach, node: string): Incident {
     ['statement', sql.replace(/\s+/g, ' ').trim()],
     ['client', client(breach)],
     ['progress', progress(breach)],
+    ['operators', describeOperators(facts.operators)],
     ...serverMemory(breach),
     ...timeline(breach),
     ['bug', bugOf(breach) ?? ''],
     ['note', breach.hasInferredEntries ? INFERRED : ''],
-    ...(isKnownCrash ? KNOWN_CRASH : []),
     ['end', end(breach, ending)],
-    ...advice(breach, ending).map((text): Line => ['try', text]),
+    ...facts.otherErrors.map((text): Line => ['nearby', text]),
+    ...serverLines(facts),
+    ...(isKnownCrash ? KNOWN_CRASH : []),
+    ...advice(breach, ending, facts).map((text): Line => ['try', text]),
+    ['next', breach.isHung || hasBug(breach) ? '' : nextCommand(breach, facts)],
   ];
   const title = `${subject} ${causeOf(breach)}${resultOf(breach, ending)}`;
   const story = lines.filter(([, text]) => text !== '');
@@ -58,14 +63,8 @@ function hasBug(breach: LoggedBreach): boolean {
   return breach.panics.length > 0 || bugOf(breach) !== undefined;
 }
 
-function limitOf({ selection, error, steps }: LoggedBreach): ReachedLimit {
-  if (selection !== undefined) return 'server';
-  return error?.limit ?? (steps.has('spill failed') ? 'spill' : 'quota');
-}
-
 export function endingOf(breach: LoggedBreach): Ending {
-  const { crash, error, failure, hasEnded, steps } = breach;
-  const limit = limitOf(breach);
+  const { crash, error, failure, hasEnded, steps, limit } = breach;
   if (crash !== undefined) return 'crashed';
   if (breach.isHung) return 'hung';
   if (hasBug(breach)) return 'panicked';
@@ -93,7 +92,7 @@ const CAUSES: Readonly<Record<ReachedLimit, string>> = {
 function causeOf(breach: LoggedBreach): string {
   if (breach.hasNoLimit)
     return breach.peak > 0 ? `held ${bytes(breach.peak)}` : 'reached no logged limit';
-  const limit = limitOf(breach);
+  const { limit } = breach;
   if (limit === 'spill' && hasBug(breach)) return 'was spilling to disk';
   const tiflash = /(?:maximum|data computing) ?: (.*)/.exec(breach.error?.text ?? '')?.[1];
   const sizes: Partial<Record<ReachedLimit, number | undefined>> = {
@@ -133,13 +132,10 @@ function resultOf(breach: LoggedBreach, ending: Ending): string {
   }
 }
 
-function client({ failure, progress: entry }: LoggedBreach): string {
-  const [, address, name] =
-    /addr:(\S+).*user:([^\s,]*)/.exec(failure?.text('connInfo') ?? '') ?? [];
-  const user = name ?? entry?.text('user') ?? '';
+function client({ failure, user, isInTransaction }: LoggedBreach): string {
+  const [, address] = /addr:(\S+).*user:/.exec(failure?.text('connInfo') ?? '') ?? [];
   const from = address === undefined ? '' : ` from ${address}`;
-  const isInTransaction = user !== '' && /inTxn:1/.test(failure?.text('status') ?? '');
-  return `${user}${from}${isInTransaction ? ', in an open transaction' : ''}`;
+  return `${user}${from}${user !== '' && isInTransaction ? ', in an open transaction' : ''}`;
 }
 
 function progress({ progress: entry }: LoggedBreach): string {
@@ -223,43 +219,10 @@ function end(breach: LoggedBreach, ending: Ending): string {
   return `not in the log${signal}`;
 }
 
-const LOWER_SAMPLE_RATE = 'a lower sample rate (ANALYZE … WITH 0.1 SAMPLERATE)';
-
-const REMEDIES: Readonly<Partial<Record<ReachedLimit, string>>> = {
-  analyze: `${LOWER_SAMPLE_RATE}, or a higher quota`,
-  disk: 'a higher tmp-storage-quota, or a higher tidb_mem_quota_query so that it spills less',
-  spill: 'check that tmp-storage-path exists, is writable and has free space',
-  transaction:
-    'smaller transactions, or a higher performance.txn-total-size-limit in the configuration',
-  entry: 'smaller rows, or a higher performance.txn-entry-size-limit in the configuration',
-  tiflash: "TiFlash's max_memory_usage settings; tidb_mem_quota_query does not raise that limit",
-};
-
-function advice(breach: LoggedBreach, ending: Ending): string[] {
-  const { sql, peak, error, serverLimit } = breach;
+function advice(breach: LoggedBreach, ending: Ending, facts: BreachFacts): string[] {
+  if (ending !== 'hung' && !hasBug(breach)) return limitAdvice(breach, ending, facts);
+  if (facts.defect?.issue !== undefined) return [];
   if (ending === 'hung') return ['report it as a TiDB bug, with a goroutine dump of the server'];
-  if (hasBug(breach)) {
-    const reason = breach.hasNoLimit ? '' : ': a breach should not cause this error';
-    return [`report it as a TiDB bug, with the stack trace${reason}`];
-  }
-  if (ending === 'killed' && serverLimit !== undefined && peak > 0 && !breach.isSmallVictim) {
-    const sooner = `tidb_mem_quota_query below ${bytes(peak)}, which spills or cancels it sooner`;
-    return [`a tidb_server_memory_limit above ${bytes(serverLimit)}, or a ${sooner}`];
-  }
-  const limit = limitOf(breach);
-  if (limit === 'server' && /analyze panic/.test(error?.text ?? ''))
-    return [`${LOWER_SAMPLE_RATE}, or a higher tidb_server_memory_limit`];
-  const remedy = REMEDIES[limit];
-  if (remedy !== undefined) return [remedy];
-  if (ending === 'crashed' || limit !== 'quota' || error === undefined) return [];
-  const isGrouped = ending === 'panicked' && /group by|distinct/i.test(sql);
-  // A log that has the breach and the failure would also have had a spill.
-  const mayLackSpill = !breach.canSpill && breach.progress && breach.failure;
-  const lowerBound = `the ${bytes(peak)} that it held when it was stopped is only a lower bound`;
-  return [
-    peak > 0 && `a higher tidb_mem_quota_query: ${lowerBound}`,
-    `to measure the quota that a SELECT needs: ${MEASURE}`,
-    isGrouped && 'tidb_executor_concurrency = 1: before v8.0, only a serial HashAgg spills',
-    mayLackSpill && 'tidb_enable_tmp_storage_on_oom = ON, if it is off: no spill was logged',
-  ].filter((text) => typeof text === 'string');
+  const reason = breach.hasNoLimit ? '' : ': a breach should not cause this error';
+  return [`report it as a TiDB bug, with the stack trace${reason}`];
 }

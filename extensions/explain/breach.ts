@@ -1,7 +1,7 @@
 import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import { type LogEntry, withoutSpaces } from '../../runner/logs/log-entry.ts';
 import type { EntryKind } from './entry-kind.ts';
-import type { LimitError } from './limit-error.ts';
+import type { LimitError, ReachedLimit } from './limit-error.ts';
 
 /** A statement that held this much is reported even without a breach. It is the default quota. */
 export const LARGE_STATEMENT_BYTES = 2 ** 30;
@@ -56,8 +56,6 @@ export class LoggedBreach {
   crash: LogEntry | undefined;
   /** Why no more entries can belong to it. */
   outcome: 'failed' | 'connection continued' | 'server ended' | 'log ended' = 'log ended';
-  /** Whether any statement of the server has spilled. */
-  canSpill = false;
   /** Whether entries without a connection were attributed to it. */
   hasInferredEntries = false;
 
@@ -68,6 +66,21 @@ export class LoggedBreach {
     public fromMs: number,
   ) {
     this.lastMs = fromMs;
+  }
+
+  get limit(): ReachedLimit {
+    if (this.selection !== undefined) return 'server';
+    return this.error?.limit ?? (this.steps.has('spill failed') ? 'spill' : 'quota');
+  }
+
+  /** Empty if no entry names one. */
+  get user(): string {
+    const [, name] = /user:([^\s,]*)/.exec(this.failure?.text('connInfo') ?? '') ?? [];
+    return name ?? this.progress?.text('user') ?? '';
+  }
+
+  get isInTransaction(): boolean {
+    return /inTxn:1/.test(this.failure?.text('status') ?? '');
   }
 
   /** In bytes. */

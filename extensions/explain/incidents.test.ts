@@ -46,9 +46,11 @@ test('a panic is reported with its statement, timeline, end and remedies', () =>
     ['+1.0 s', 'a worker of the statement panics with the limit error'],
     ['note', expect.stringContaining('matched by time and quota')],
     ['end', 'the client received: Out Of Memory Quota![conn_id=7]'],
+    ['known bug', expect.stringContaining('32624')],
+    ['upgrade', expect.stringContaining('v6.5.4')],
     ['try', expect.stringMatching(/the 66.8 MiB that it held .* is only a lower bound/)],
-    ['try', expect.stringContaining('npx wavetank quota')],
     ['try', expect.stringContaining('tidb_executor_concurrency = 1')],
+    ['next', expect.stringContaining('npx wavetank quota')],
   ]);
 });
 
@@ -300,11 +302,12 @@ describe('a log reports', () => {
 });
 
 test('figures that the log lacks are omitted, and so is advice based on them', () => {
-  const [incident] = incidentsIn([failed('00:00.000', 1, 'Out Of Memory Quota![conn_id=1]')]);
+  const [incident] = incidentsIn([failed('00:00.000', 1, '[executor:8175]x')]);
   expect(incident?.story).toEqual([
     ['statement', 'select 1'],
-    ['end', 'the client received: Out Of Memory Quota![conn_id=1]'],
-    ['try', expect.stringContaining('npx wavetank quota')],
+    ['end', 'the client received: [executor:8175]x'],
+    ['try', expect.stringMatching(/tidb_mem_quota_query\D*$/)],
+    ['next', expect.stringContaining('npx wavetank quota')],
   ]);
 });
 

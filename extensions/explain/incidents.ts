@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import { type ContractViolation, worstFirst } from '../../checker/contract/finding.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
@@ -13,8 +14,10 @@ import type {
   LoggedFinding,
   UnrecognizedLines,
 } from './incident.ts';
+import { defectOf, type ServerFacts, serverLines } from './known-bug.ts';
 import { LogReader, type LogSink } from './log-reader.ts';
 import { violationsOf } from './logged-violations.ts';
+import { OtherErrors } from './other-errors.ts';
 import { type LogListener, remember, ServerLogReader } from './server-log.ts';
 import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
 
@@ -23,13 +26,27 @@ const MAX_INCIDENTS = 10_000;
 /** Further kinds of unrecognized lines are counted with the last one. */
 const MAX_UNRECOGNIZED = 100;
 const LINE_CHARS = 500;
+const VERSION = 'Release Version';
 /** The slow-query log and the server log write the end of a statement this close together. */
 const SAME_END_MS = 5000;
+
+/** An incident is described at the end, because a later line or file may have its version or plan. */
+interface Pending {
+  readonly ms: number;
+  readonly violations: readonly ContractViolation[];
+  describe(): Incident;
+}
 
 /** Collects the incidents of all servers in the logs. */
 export class Incidents implements LogSink, LogListener {
   private readonly servers = new Map<string, ServerLogReader>();
-  private readonly incidents: { readonly ms: number; readonly incident: Incident }[] = [];
+  private readonly pending: Pending[] = [];
+  /** The banners of each server. */
+  private readonly starts = new Map<string, LogEntry[]>();
+  private readonly errors = new OtherErrors();
+  /** The slow queries with a plan, by connection. */
+  private readonly planned = new Map<string, SlowQuery[]>();
+  private plans = 0;
   private readonly statements = new Map<string, IncidentsOfStatement>();
   private readonly findings = new Map<string, LoggedFinding>();
   private readonly lines = new Map<string, UnrecognizedLines>();
@@ -50,32 +67,50 @@ export class Incidents implements LogSink, LogListener {
       this.servers.set(node, server);
     }
     if (!this.kinds.has(message)) remember(this.kinds, message, kindOfMessage(message));
-    server.take(entry, this.kinds.get(message));
+    const kind = this.kinds.get(message);
+    if (kind === 'started') this.addStart(entry);
+    server.take(entry, kind);
+  }
+
+  otherError(entry: LogEntry): void {
+    this.errors.add(entry);
   }
 
   slowQuery(query: SlowQuery): void {
+    if (query.operators.length > 0 && query.connection !== '' && this.plans++ < MAX_INCIDENTS)
+      cached(this.planned, query.connection, () => []).push(query);
+    if (!query.isLarge) return;
     if (this.slowQueries.length < MAX_INCIDENTS) this.slowQueries.push(query);
     else this.addSlowQuery(query);
   }
 
   event(ms: number, describe: () => Incident, violations: readonly ContractViolation[] = []): void {
-    const [worst] = violations;
-    const isKept = this.incidents.length < MAX_INCIDENTS;
-    if (!isKept) this.omitted++;
-    if (!isKept && worst === undefined) return;
-    const incident = { ...describe(), ...(worst && { signature: signatureOf(worst) }) };
-    if (isKept) this.incidents.push({ ms, incident });
-    for (const violation of violations) this.countFinding(violation, incident);
+    const withServer = (): Incident => {
+      const incident = describe();
+      // A restart states the version that has started.
+      if (incident.story.some(([label]) => label === 'version')) return incident;
+      const lines = serverLines(this.factsOf(incident.node, ms, violations));
+      return { ...incident, story: [...incident.story, ...lines] };
+    };
+    this.add({ ms, violations, describe: withServer });
   }
 
   breach(breach: LoggedBreach, node: string): void {
     const { connection, sql, peak, lastMs, runningMs } = breach;
     breach.digest ||= this.digestOf(sql);
-    this.event(breach.fromMs, () => breachIncident(breach, node), violationsOf(breach));
+    const violations = violationsOf(breach);
+    const endMs = Math.max(lastMs, runningMs);
+    const describe = (): Incident =>
+      breachIncident(breach, node, {
+        ...this.factsOf(node, breach.fromMs, violations, breach),
+        operators: this.planned.get(connection)?.find((one) => ranAt(one, endMs))?.operators ?? [],
+        otherErrors: this.errors.around(breach, node),
+      });
+    this.add({ ms: breach.fromMs, violations, describe });
     this.countStatement(breach.digest, sql, peak, endingOf(breach));
     if (this.omitted > 0) return;
     const times = this.breachTimes.get(connection) ?? [];
-    times.push(Math.max(lastMs, runningMs));
+    times.push(endMs);
     this.breachTimes.set(connection, times);
   }
 
@@ -92,7 +127,7 @@ export class Incidents implements LogSink, LogListener {
     for (const server of this.servers.values()) server.end();
     this.servers.clear();
     for (const query of this.slowQueries.splice(0)) this.addSlowQuery(query);
-    const incidents = this.incidents.sort((a, b) => a.ms - b.ms).map(({ incident }) => incident);
+    const incidents = this.pending.sort((a, b) => a.ms - b.ms).map((one) => this.finish(one));
     const statements = [...this.statements.values()].sort((a, b) => b.count - a.count);
     const findings = [...this.findings.values()].sort(worstFirst);
     return {
@@ -104,10 +139,47 @@ export class Incidents implements LogSink, LogListener {
     };
   }
 
+  /** A server that restarts again and again needs only its first banner. */
+  private addStart(entry: LogEntry): void {
+    const starts = cached(this.starts, entry.node, () => []);
+    const last = starts.at(-1);
+    if (!last || entry.ms < last.ms || last.text(VERSION) !== entry.text(VERSION))
+      starts.push(entry);
+  }
+
+  private add(pending: Pending): void {
+    if (this.pending.length < MAX_INCIDENTS) {
+      this.pending.push(pending);
+      return;
+    }
+    this.omitted++;
+    if (pending.violations.length > 0) this.finish(pending);
+  }
+
+  private finish({ describe, violations }: Pending): Incident {
+    const [worst] = violations;
+    const incident = { ...describe(), ...(worst && { signature: signatureOf(worst) }) };
+    for (const violation of violations) this.countFinding(violation, incident);
+    return incident;
+  }
+
+  /** A later start of the server says nothing, because it may be an upgrade. */
+  private factsOf(
+    node: string,
+    ms: number,
+    violations: readonly ContractViolation[],
+    breach?: LoggedBreach,
+  ): ServerFacts {
+    let latest: LogEntry | undefined;
+    for (const start of this.starts.get(node) ?? [])
+      if (start.ms <= ms && start.ms >= (latest?.ms ?? 0)) latest = start;
+    const version = latest?.text(VERSION);
+    return { version, defect: defectOf(violations, version, breach) };
+  }
+
   private addSlowQuery(query: SlowQuery): void {
-    const { connection, ms, seconds, sql, memory } = query;
-    const isDuring = (atMs: number): boolean =>
-      atMs >= ms - seconds * 1000 && atMs <= ms + SAME_END_MS;
+    const { connection, ms, sql, memory } = query;
+    const isDuring = (atMs: number): boolean => ranAt(query, atMs);
     if (connection !== '' && this.breachTimes.get(connection)?.some(isDuring)) return;
     const incident = slowQueryIncident(query, query.digest || this.digestOf(sql));
     this.event(ms, () => incident);
@@ -139,6 +211,10 @@ export class Incidents implements LogSink, LogListener {
     remember(this.digests, sql, digest);
     return digest;
   }
+}
+
+function ranAt({ ms, seconds }: SlowQuery, atMs: number): boolean {
+  return atMs >= ms - seconds * 1000 && atMs <= ms + SAME_END_MS;
 }
 
 /** The incidents in the lines of a log, in order. */

@@ -24,6 +24,8 @@ export interface LimitError {
   /** The first line of the error. */
   readonly text: string;
   readonly connection: string | undefined;
+  /** Whether an internal session raised it, which may work for a user's statement. */
+  readonly isInternal?: boolean;
 }
 
 const FILE_ERROR =
@@ -87,12 +89,13 @@ export function parseLimitError(error: string): LimitError | undefined {
   const compact = withoutSpaces(error.slice(0, ERROR_CHARS));
   const limit = ERRORS.find(([pattern]) => pattern.test(compact))?.[1];
   if (limit === undefined) return undefined;
+  const connection = /\[conn(?:_id)?=(\d+)\]/.exec(compact)?.[1];
   return {
     limit,
     isPanic: logsQuotaPanic(compact),
     isFromClient: DRIVER_FORMAT.test(firstLine(error)),
     text: firstLine(error),
-    connection: /\[conn(?:_id)?=(\d+)\]/.exec(compact)?.[1],
+    ...(connection === '0' ? { connection: undefined, isInternal: true } : { connection }),
   };
 }
 

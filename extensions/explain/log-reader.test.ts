@@ -3,7 +3,7 @@ import type { LogEntry } from '../../runner/logs/log-entry.ts';
 import { LogReader } from './log-reader.ts';
 
 function readerTo(entry: (entry: LogEntry) => void): LogReader {
-  return new LogReader('x', '', { entry, slowQuery() {}, event() {} });
+  return new LogReader('x', '', { entry, otherError() {}, slowQuery() {}, event() {} });
 }
 
 const SQL = 'select \\"a]b\\" from t order by note';

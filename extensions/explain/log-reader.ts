@@ -5,7 +5,8 @@ import { jsonOf } from '../servers/logs/json-entry.ts';
 import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
 import { recordsOf } from './json-records.ts';
-import { LogText, type ReadLog } from './log-text.ts';
+import { hasLevelError, LogText, type ReadLog } from './log-text.ts';
+import { PastedPlans } from './pasted-plan.ts';
 import { SlowLog, type SlowQuery } from './slow-log.ts';
 import { relayedIn } from './tipocket-relay.ts';
 
@@ -25,13 +26,15 @@ const EXPORTED = /(?<=^|\s)log="([^"\\]*(?:\\.[^"\\]*)*)/;
 
 export interface LogSink {
   entry(entry: LogEntry): void;
+  /** An entry of level ERROR that has nothing to do with memory. */
+  otherError(entry: LogEntry): void;
   slowQuery(query: SlowQuery): void;
   event(ms: number, incident: () => Incident): void;
 }
 
 /**
- * Reads a file line by line: a text log, the JSON of a collector, a slow-query log or an alarm
- * record. Delivers the entries that may concern memory or have an event, oldest first.
+ * Reads a file line by line: a text log, the JSON of a collector, a slow-query log, an alarm
+ * record or a plan. Delivers the entries that may concern memory or have an event, oldest first.
  */
 export class LogReader {
   private readonly text: LogText;
@@ -42,6 +45,7 @@ export class LogReader {
   /** The start of a line that Docker has split. */
   private part = '';
   private readonly slow: SlowLog;
+  private readonly plans: PastedPlans;
   private alarmRecord: string[] | undefined;
   private hasContent = false;
 
@@ -50,7 +54,14 @@ export class LogReader {
     private readonly node: string,
     private readonly sink: LogSink,
   ) {
-    this.text = new LogText(name, node, (entry) => sink.entry(entry));
+    this.text = new LogText(
+      name,
+      node,
+      (entry) => sink.entry(entry),
+      (entry) => sink.otherError(entry),
+    );
+    // A plan has no time, and comes after the incidents that it may explain.
+    this.plans = new PastedPlans((incident) => sink.event(Number.MAX_SAFE_INTEGER, incident));
     this.slow = new SlowLog((query) => sink.slowQuery(query));
   }
 
@@ -70,11 +81,13 @@ export class LogReader {
     const { slow, alarmRecord } = this;
     this.giveUpJson();
     slow.flush();
+    this.plans.flush();
     const log = this.text.end();
     if (alarmRecord !== undefined) {
       this.sink.event(0, () => alarmRecordIncident(alarmRecord));
       return { ...log, problem: undefined };
     }
+    if (slow.count === 0 && this.plans.count > 0) return { ...log, problem: undefined };
     if (slow.count === 0 || log.problem === undefined) return log;
     return {
       ...log,
@@ -99,6 +112,7 @@ export class LogReader {
       return;
     const head = this.text.headOf(line);
     if (this.json.length > 0) this.continueJson(line, head);
+    else if (head < 0 && this.plans.take(line)) return;
     else if (head === 0 || !(this.readsExport(line, head) || this.readsJson(line, head)))
       this.text.push(line, head);
   }
@@ -126,7 +140,8 @@ export class LogReader {
   private readsJson(line: string, head: number): boolean {
     const at = (head < 0 ? line : line.slice(0, head)).search(JSON_START);
     if (at < 0) return false;
-    if (head > 0 && this.part === '' && this.text.isIrrelevant(line) && line.includes('\\n"')) {
+    const isRoutine = head > 0 && this.text.isIrrelevant(line) && !hasLevelError(line, head);
+    if (isRoutine && this.part === '' && line.includes('\\n"')) {
       this.text.skip(line, head);
       return true;
     }

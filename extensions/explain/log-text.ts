@@ -62,6 +62,11 @@ export interface ReadLog extends Omit<LogExtent, 'file'> {
   readonly problem: string | undefined;
 }
 
+/** The level follows the time of an entry. */
+export function hasLevelError(line: string, head: number): boolean {
+  return line.startsWith('ERROR]', line.indexOf('[', head + 1) + 1);
+}
+
 export class LogText {
   /** The current line number, for messages. */
   number = 0;
@@ -92,6 +97,8 @@ export class LogText {
     /** The server whose log it is, unless a collector names another. */
     private file: string,
     take: (entry: LogEntry) => void,
+    /** Gets the other entries of level ERROR, in the order of the file. */
+    private readonly takeError: (entry: LogEntry) => void,
   ) {
     this.order = new LogOrder(name, take);
   }
@@ -312,13 +319,18 @@ export class LogText {
     const writer = this.writer.name;
     this.sample(text, head);
     // An entry that shows the program also shows whose later crash it is.
-    if (!isFirst && writer === this.writer.name && this.isIrrelevant(text)) return;
+    const isIrrelevant = this.isIrrelevant(text);
+    const isSkipped = isIrrelevant && !isFirst && writer === this.writer.name;
+    const isOtherError = isIrrelevant && hasLevelError(text, head);
+    if (isSkipped && !isOtherError) return;
     const prefix = text.slice(0, head);
     const node = this.node ?? this.nodeOf(prefix);
-    if (this.throttles.absorbs(text.slice(head), node)) return;
+    if (!isSkipped && this.throttles.absorbs(text.slice(head), node)) return;
     // A slice keeps its whole parent string alive, here a chunk of the file; a copy does not.
     const own = ` ${unquoted(text.slice(head))}`.slice(1);
     const entry = new LogEntry(own, node, prefix);
+    if (isOtherError) this.takeError(entry);
+    if (isSkipped) return;
     const isError = entry.message === 'command dispatched failed';
     if (isError && entry.text('err') === undefined && !/\]\s*$/.test(text)) {
       this.countUnread(text.slice(head));

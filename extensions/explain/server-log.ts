@@ -72,7 +72,6 @@ export class ServerLogReader {
   private shortageMs = Number.NEGATIVE_INFINITY;
   private noVictimMs = Number.NEGATIVE_INFINITY;
   private hasRun = false;
-  private canSpill = false;
   /** Whether the log has shown why the server ended. */
   private isDown = false;
   private readonly writer = new LogWriter();
@@ -138,7 +137,6 @@ export class ServerLogReader {
       case 'groups spilled':
       case 'spill failed':
         this.unattributed.add(kind, entry, ms, limitErrorIn(entry));
-        this.canSpill ||= kind.includes('spill');
         break;
       case 'over quota':
       case 'expensive':
@@ -390,7 +388,6 @@ export class ServerLogReader {
 
   private close(breach: LoggedBreach, outcome: LoggedBreach['outcome']): void {
     breach.outcome = outcome;
-    breach.canSpill = this.canSpill;
     this.open.delete(breach.connection);
     this.panics.attributeTo(breach);
     if (this.victim === breach) this.victim = undefined;

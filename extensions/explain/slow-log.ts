@@ -5,6 +5,8 @@ import { bytes } from '../../reports/wording/wording.ts';
 import { epochMsIn, timeIn } from '../../runner/logs/log-time.ts';
 import { LARGE_STATEMENT_BYTES } from './breach.ts';
 import type { Incident } from './incident.ts';
+import { describeOperators, largestInSlowLog, type Operator } from './operators.ts';
+import { statementAdvice } from './statement-advice.ts';
 
 /** A record of the slow-query log. Sizes are in bytes. */
 export interface SlowQuery {
@@ -21,6 +23,10 @@ export interface SlowQuery {
   readonly disk: number;
   /** Undefined if the record does not say. */
   readonly succeeded: boolean | undefined;
+  /** Whether it held much or spilled, and so is an incident by itself. */
+  readonly isLarge: boolean;
+  /** Those that held the most. Only the plan of a large or a failed statement is decoded. */
+  readonly operators: readonly Operator[];
 }
 
 /** A pasted record may start with any of these. */
@@ -28,7 +34,7 @@ const FIRST_FIELD = /^# (?:Time|Txn_start_ts|User@Host|Conn_ID|Query_time|Mem_ma
 const FIELD = /^# ([\w@]+): (.*)/;
 const SQL_CHARS = 8192;
 
-/** Reads the records of TiDB's slow-query log, and reports those that held much or spilled. */
+/** Reads the records of TiDB's slow-query log, and reports those that were large or failed. */
 export class SlowLog {
   count = 0;
   from = '';
@@ -63,18 +69,21 @@ export class SlowLog {
     if (fields === undefined) return;
     const text = (name: string): string => fields.get(name) ?? '';
     const number = (name: string): number => Number.parseFloat(text(name)) || 0;
+    const isLarge = number('Mem_max') >= LARGE_STATEMENT_BYTES || number('Disk_max') > 0;
     const query: SlowQuery = {
       node,
       time: timeIn(text('Time')),
       ms: epochMsIn(text('Time')) || 0,
       seconds: number('Query_time'),
-      connection: text('Conn_ID'),
+      connection: text('Conn_ID').replace(/^0$/, ''),
       user: text('User@Host').replace(/[[ ].*/, ''),
       sql: this.sql.replace(/;$/, ''),
       digest: text('Digest'),
       memory: number('Mem_max'),
       disk: number('Disk_max'),
       succeeded: fields.has('Succ') ? text('Succ') === 'true' : undefined,
+      isLarge,
+      operators: isLarge || text('Succ') === 'false' ? largestInSlowLog(text('Plan')) : [],
     };
     this.fields = undefined;
     this.sql = '';
@@ -83,7 +92,7 @@ export class SlowLog {
     this.to = query.time || this.to;
     if (query.succeeded === false) this.failed++;
     if (query.memory > (this.largest?.memory ?? 0)) this.largest = query;
-    if (query.memory >= LARGE_STATEMENT_BYTES || query.disk > 0) this.report(query);
+    if (isLarge || query.operators.length > 0) this.report(query);
   }
 
   /** Empty if there was no record. */
@@ -105,7 +114,9 @@ export function slowQueryIncident(query: SlowQuery, digest: string): Incident {
     ['statement', sql.replace(/\s+/g, ' ')],
     ['client', user],
     ['progress', seconds > 0 ? `ran for ${span(seconds * 1e6)}` : ''],
+    ['operators', describeOperators(query.operators)],
     ['end', end],
+    ...statementAdvice(query).map((text) => ['try', text] as const),
   ];
   const title = `${subject} held ${bytes(memory)}${spill}${result}`;
   return { time, node, digest, ending, title, story: lines.filter(([, text]) => text !== '') };

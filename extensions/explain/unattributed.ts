@@ -105,6 +105,8 @@ export class UnattributedEntries {
 
 function isCompatible(breach: LoggedBreach, part: LoggedBreach): boolean {
   if (breach.quota > 0 && part.quota > 0 && breach.quota !== part.quota) return false;
+  // The statement for which an internal session works fails with the error of that session.
+  if (part.error?.isInternal && !breach.error?.isInternal) return false;
   // TiFlash and ANALYZE have limits of their own, which cause no throttling or spilling in TiDB.
   const [ours, theirs] = [breach, part].map(({ error }) => error?.limit);
   const isSeparate = [ours, theirs].some((limit) =>
