@@ -73,6 +73,7 @@ const PROJECTS = [
 /** The variables that `--mode` sets, because an npm script has no portable way to set one. */
 const MODES: Readonly<Record<string, Record<string, string>>> = {
   'update-golden': { UPDATE_GOLDEN: '1' },
+  'all-pairs': { ALL_PAIRS: '1' },
   'all-defects': { ALL_DEFECTS: '1' },
 };
 

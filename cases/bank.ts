@@ -108,6 +108,7 @@ function bankWith(schema: BankSchema): Workload<BankOptions> {
       needsReadLocks: schema.tables !== undefined,
     },
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
+    readsBeforeWrites: true,
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [
       firstRows(name, accounts, FIRST_BALANCE),

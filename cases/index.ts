@@ -198,7 +198,7 @@ function kindOf<Options extends TransactionOptions>(workload: Workload<Options>)
     preset === 'hot' ? hot : { ...hot, ...PACED };
   return {
     summary,
-    takes: Object.keys(hot),
+    takes: Object.keys(hot).filter((name) => name !== 'readLock' || workload.readsBeforeWrites),
     defaults,
     make: (request) =>
       new TransactionCase(workload, { ...defaults(request), ...request.caseOverrides }),

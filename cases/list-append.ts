@@ -62,6 +62,7 @@ export const LIST_APPEND: Workload<AccessOptions> = {
   checkedAs: 'list-append',
   table: LIST_TABLE,
   rows: {},
+  readsBeforeWrites: true,
   defaults: ACCESS_DEFAULTS,
   start: (options) => accessLoad(options, LISTS),
 };

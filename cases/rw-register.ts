@@ -50,6 +50,7 @@ export const RW_REGISTER: Workload<AccessOptions> = {
   checkedAs: 'rw-register',
   table: REGISTERS.table,
   rows: {},
+  readsBeforeWrites: true,
   defaults: ACCESS_DEFAULTS,
   start: (options) => accessLoad(options, REGISTERS),
 };

@@ -37,6 +37,7 @@ const HOLD_US = SECOND_US / 5;
 
 export class ServerLimitProbe extends CaseClient {
   private needBytes: number | undefined = undefined;
+  private hasCompletedRound = false;
 
   constructor(
     client: Client,
@@ -57,6 +58,7 @@ export class ServerLimitProbe extends CaseClient {
         await setQuota(session, NO_QUOTA);
       }
       await this.round(sessions);
+      this.hasCompletedRound = true;
       return true;
     } catch (thrown) {
       ignoreFailure(thrown);
@@ -64,6 +66,12 @@ export class ServerLimitProbe extends CaseClient {
     } finally {
       for (const session of sessions) session.close();
     }
+  }
+
+  /** Waits for the last round. If the faults or a short run have left it none, it gets one now. */
+  async finish(): Promise<void> {
+    await this.settled();
+    if (!this.hasCompletedRound && !this.ctx.stopping()) await this.attempt();
   }
 
   protected async loop(deadline: Deadline): Promise<void> {

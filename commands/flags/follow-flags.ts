@@ -3,8 +3,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { kindNamed } from '../../cases/index.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
-import { CASE_SETTINGS } from '../../runner/settings/case-settings.ts';
-import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
+import { rowOf, SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
 import { adviceOn, assignmentsIn, type GivenSetting, settingOf } from './prepare-sql.ts';
 
 /** tipocket's other cases have a flag `-concurrency`, and run the same whatever `-client` says. */
@@ -96,7 +95,7 @@ function versionIn(image: string): string | undefined {
 
 /** Wavetank changes no global variable of servers that it has not configured itself. */
 function canSet(name: SettingName, caseName: string, args: readonly string[]): boolean {
-  if (CASE_SETTINGS.some((each) => each === name)) return takes(caseName, name);
+  if (rowOf(name).group === 'case') return takes(caseName, name);
   const at = args.findIndex((arg) => isFlag(arg, 'target'));
   return at < 0 || ['sim', 'local'].includes(args[at]?.split('=')[1] ?? args[at + 1] ?? '');
 }

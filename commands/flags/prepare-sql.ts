@@ -6,9 +6,8 @@ import { beginsWith } from '../../base/sql-text/kind.ts';
 import { statementsOf } from '../../base/sql-text/statements.ts';
 import { codeTokensOf, contentOf } from '../../base/sql-text/tokens.ts';
 import { TIDB_SWITCHES } from '../../runner/settings/dimensions.ts';
-import { VARIABLES } from '../../runner/settings/options.ts';
 import { readScalar, type Scalar, SWITCH } from '../../runner/settings/scalar.ts';
-import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
+import { SETTING_LIST, SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
 
 /** A setting, and its value as a flag takes it. */
 export type GivenSetting = readonly [name: SettingName, value: string];
@@ -21,7 +20,7 @@ export interface VariableAssignment {
 }
 
 const SETTING_OF: ReadonlyMap<string, SettingName> = new Map([
-  ...Object.entries(VARIABLES).map(([name, variable]) => [variable, name as SettingName] as const),
+  ...SETTING_LIST.flatMap(([name, { variable }]) => (variable ? [[variable, name] as const] : [])),
   ['tidb_gc_life_time', 'gcLifeTimeUs'],
   ['tidb_txn_mode', 'txnMode'],
   ['transaction_isolation', 'isolation'],

@@ -8,13 +8,13 @@ import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { GlobalVariables } from '../../cluster/tidb/language.ts';
 import { DEFAULTS, OWN_LEDGER_DEFAULTS, PANIC_DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
-import { VARIABLES } from '../../runner/settings/options.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
+import type { Setting } from '../../runner/settings/setting.ts';
 import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import {
+  rowOf,
   SETTING_LIST,
   SETTINGS,
-  type Setting,
   type SettingName,
   type Settings,
 } from '../../runner/settings/settings.ts';
@@ -122,12 +122,6 @@ export function defaultOf(name: SettingName): string {
   return WITHOUT_VALUE[name] ?? usualValue(name);
 }
 
-/** Settings whose default is that of a system variable. */
-const FROM_VARIABLE: Partial<Record<SettingName, string>> = {
-  ...VARIABLES,
-  gcLifeTimeUs: 'tidb_gc_life_time',
-};
-
 /** A longer list of cases is shortened to "other cases". */
 const CASES_NAMED = 3;
 
@@ -149,7 +143,7 @@ function usualValue(name: SettingName): string {
     scaleDenominator,
   };
   if (fixed[name] !== undefined) return printed(name, fixed[name]);
-  const variable = FROM_VARIABLE[name];
+  const variable = name === 'gcLifeTimeUs' ? 'tidb_gc_life_time' : rowOf(name).variable;
   if (variable === undefined) return valueByCase(name, scaleDenominator);
   variables ??= new GlobalVariables(PROFILES[profile], costsAtScale(scaleDenominator));
   const value = SETTINGS[name].scalar.parse(variables.get(variable).toLowerCase());

@@ -5,10 +5,11 @@ import { UsageError } from '../../base/usage-error.ts';
 import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import { rejectExcluded } from '../../runner/request/exclusions.ts';
 import { located } from '../../runner/request/locate.ts';
 import type { MergedKeys } from '../../runner/request/merge-keys.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
-import { withNodesFor } from '../../runner/request/resolve.ts';
+import { conflictsOf, withNodesFor } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { DEFAULT_CASE } from '../../runner/settings/defaults.ts';
@@ -66,6 +67,9 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
   const first = name === ALL_CASES ? DEFAULT_CASE : name;
   const application = await deploymentOf(first);
   const sample = resolveOptions(first, settings, () => '0', application);
+  // A single run goes on with a warning, because the command of a seed or of a shrunk run may have one.
+  const [conflict] = pinned.isExact ? [] : conflictsOf(sample, pinned.chosen);
+  if (conflict !== undefined) throw new UsageError(conflict);
   const named = pinned.chosen.nemeses && !faults ? sample.nemeses : [];
   const { options } = await loadDefinitions({ ...sample, requiredNemeses: named });
   const { out: _, seed: __, required: ___, runTimeUs, excludedNemeses = [], ...given } = settings;
@@ -91,7 +95,7 @@ export async function planSeeds(pinned: Pinned, planning: Planning): Promise<Soa
   const isLocalRotation = name === ALL_CASES && target.place.kind === 'local';
   const generic: Swarm = {
     pins,
-    nemeses: eligibleNemeses(excludedNemeses, planning),
+    nemeses: eligibleNemeses(excludedNemeses),
     runTime,
     ...(!chosen && isLocalRotation && { searchTime: LOCAL_SEARCHES }),
     ...(application && { application }),
@@ -141,10 +145,7 @@ function pinsOfAge(options: RunOptions): Settings {
   return { preset: options.preset };
 }
 
-function eligibleNemeses(excluded: readonly string[], { flags }: Planning): string[] {
-  if (flags.excludeNemesis !== undefined && flags.nemesis !== undefined) {
-    throw new UsageError('--exclude-nemesis and --nemesis cannot be combined: remove one');
-  }
+function eligibleNemeses(excluded: readonly string[]): string[] {
   for (const name of excluded) oneNamed('nemesis', name, NEMESIS_NAMES);
   return NEMESIS_NAMES.filter((name) => !excluded.includes(name));
 }
@@ -175,6 +176,7 @@ async function withGivenFaults(
   read(fromUs);
   const { plan, steps } = read(toUs);
   if (targetOf(options).isSimulated) rejectUnsimulated(plan);
+  rejectExcluded(requiredByPlan(steps), options.excludedNemeses);
   const { tidb, tikv, pd } = options;
   const counts = targetOf(options).topology === 'flags' && { tidb, tikv, pd };
   const pins = { ...swarm.pins, ...counts, nemeses: [NONE] };

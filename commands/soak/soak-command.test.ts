@@ -65,7 +65,7 @@ describe('bad input is refused with a one-line message', () => {
       /--run-time: expected a duration such as 5m, or a range such as 30s\.\.5m/,
     ],
     ['--exclude-nemesis random-kil', /unknown nemesis "random-kil": did you mean random_kill\?/],
-    ['--nemesis random_kill --exclude-nemesis random_kill', /cannot be combined: remove one/],
+    ['--nemesis random_kill --exclude-nemesis random_kill', /both named and excluded: remove one/],
     ['--nemesis nothing', /unknown nemesis "nothing"/],
     ['--tikv-replicas none', /--tikv-replicas: expected a whole number from 1 to 64/],
     ['ledgr', /unknown case "ledgr": did you mean ledger\?/],

@@ -3,9 +3,9 @@ import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
 import type { CommandOptions } from '../../commands/extension-points.ts';
 import { defaultOf, settingOption } from '../../commands/flags/setting-options.ts';
 import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
-import { CASE_SETTINGS } from '../../runner/settings/case-settings.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { formatScale } from '../../runner/settings/scalar.ts';
+import { CASE_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
 import { HURRY_US } from './hurry.ts';
 

@@ -5,6 +5,7 @@ import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type Topology, topologyOf } from '../../nemesis/faults/targets.ts';
 import { findNemesis } from '../../nemesis/index.ts';
+import { conflictsAmong } from '../../runner/settings/conflicts.ts';
 import { NONE, type RunOptions, topologyFor } from '../../runner/settings/options.ts';
 import { checkPlan } from '../../runner/settings/plan-file.ts';
 import { BACKGROUND_SETTINGS, NODE_COUNTS } from '../../runner/settings/setting-groups.ts';
@@ -27,14 +28,18 @@ export function rejectMissingStorage(
   if (!target.hasEmbeddedStore) return;
   const options = withNodesOf(target, requested);
   const counts = [...NODE_COUNTS, 'maxReplicas' as const].filter((name) => (chosen[name] ?? 1) > 1);
-  const background = BACKGROUND_SETTINGS.filter((name) => chosen[name] !== undefined);
+  const unusable = [
+    ...BACKGROUND_SETTINGS.filter((name) => chosen[name] !== undefined),
+    // The embedded store is a single replica.
+    ...conflictsAmong(chosen, { tikv: 1 }).keys(),
+  ];
   const named = plan === undefined && chosen.nemeses !== undefined ? options.nemeses : [];
   const impossible = named.filter(
     (name) => findNemesis(name) && nemesisProblem(name, target, options) !== undefined,
   );
   const lacksPlan = plan !== undefined && !canInject(plan, target, options);
   const unmet = [
-    ...[...counts, ...background].map((name) => SETTINGS[name].flag),
+    ...[...counts, ...unusable].map((name) => SETTINGS[name].flag),
     ...impossible,
     ...(lacksPlan ? ['the faults of the plan'] : []),
   ];
@@ -47,7 +52,7 @@ export function rejectMissingStorage(
   });
   const remedies = [
     ...(flags === '' ? [] : [`add ${flags}`]),
-    ...background.map((name) => `leave out ${SETTINGS[name].flag}`),
+    ...unusable.map((name) => `leave out ${SETTINGS[name].flag}`),
   ];
   throw new UsageError(
     `--target=local: pd-server and tikv-server are needed for ${unmet.join(', ')}\n` +

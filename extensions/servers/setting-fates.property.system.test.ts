@@ -7,30 +7,25 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { stringify } from 'yaml';
-import { UsageError } from '../../base/usage-error.ts';
 import { ledgerOptions } from '../../cases/index.ts';
-import { planSoak } from '../../commands/soak/plan-soak.ts';
-import type { SoakFlags } from '../../commands/soak/soak-options.ts';
 import { readRequest } from '../../library/read-request.ts';
 import { type RunRequest, simulate } from '../../library/run.ts';
 import { caseFor } from '../../runner/phases/case-for.ts';
 import { panicPolicyOf } from '../../runner/phases/panic-policy.ts';
 import { camelCased } from '../../runner/request/parse-flags.ts';
-import { resolve } from '../../runner/request/resolve.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
-import type { RunOptions } from '../../runner/settings/options.ts';
-import { printed, shownSettings } from '../../runner/settings/replay-command.ts';
+import type { Setting } from '../../runner/settings/setting.ts';
 import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';
+import { SETTING_LIST, type SettingName, setAmong } from '../../runner/settings/settings.ts';
 import {
-  SETTING_LIST,
-  SETTINGS,
-  type Setting,
-  type SettingName,
-  setAmong,
-} from '../../runner/settings/settings.ts';
-import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
-import { entriesOf } from '../../runner/soak/scenarios/planned.ts';
+  askForRun,
+  askForSoak,
+  describeRequest,
+  isInForce,
+  orRefused,
+  PLACES,
+  suitsSoak,
+} from '../../testing/pairs/request.ts';
 import { realTarget } from './real-target.ts';
 import { onTarget } from './soak/generate-on-target.ts';
 import { type ServedMock, serveMock } from './testing/served-mock.ts';
@@ -42,7 +37,10 @@ const script = join(home, 'script.sql');
 const password = join(home, 'password');
 let existing: ServedMock;
 
+const before = process.cwd();
+
 beforeAll(async () => {
+  process.chdir(home);
   writeFileSync(script, 'CREATE TABLE t (a INT);\nINSERT INTO t VALUES (1);\nSELECT * FROM t;\n');
   writeFileSync(password, '');
   for (const name of ['pd', 'tikv', 'tidb']) {
@@ -56,6 +54,7 @@ beforeAll(async () => {
 
 afterAll(() => {
   existing.stop();
+  process.chdir(before);
   vi.unstubAllEnvs();
   rmSync(home, { recursive: true });
 });
@@ -104,15 +103,6 @@ const CONTEXTS: readonly Flags[] = [
   { ...SMALL, case: 'bank', tikvReplicas: '4', runTime: '90s', transfersPerSecond: '1' },
 ];
 
-async function orRefused<T>(action: () => Promise<T>): Promise<T | 'refused'> {
-  try {
-    return await action();
-  } catch (error) {
-    if (error instanceof UsageError) return 'refused';
-    throw error;
-  }
-}
-
 /** What a simulated run did, and its verdict. */
 async function simulated(flags: Flags): Promise<string> {
   const { hash, verdict } = await simulate(flags as RunRequest);
@@ -157,12 +147,12 @@ async function effectOf(target: string, name: SettingName, setting: Setting<unkn
   let isAccepted = false;
   for (const context of CONTEXTS) {
     const usual = { ...context, target, ...(target.startsWith('mysql') && { nemesis: 'none' }) };
-    const before = await behaviourOf(usual);
-    if (before === 'refused') continue;
+    const unchanged = await behaviourOf(usual);
+    if (unchanged === 'refused') continue;
     for (const value of valuesOf(name, setting)) {
       const after = await behaviourOf({ ...usual, [camelCased(setting.flag)]: value });
       if (after === 'refused') continue;
-      if (after !== before) return 'takes effect';
+      if (after !== unchanged) return 'takes effect';
       // A value equal to the current one cannot change the run.
       isAccepted ||= value !== context[camelCased(setting.flag)];
     }
@@ -170,94 +160,27 @@ async function effectOf(target: string, name: SettingName, setting: Setting<unkn
   return isAccepted ? 'ignored' : 'refused';
 }
 
-/** The options of the runs that an entry point makes for a setting. */
-type Entry = (target: string, setting: Setting<unknown>, value: string) => Promise<Made>;
-
-interface Made {
-  readonly runs: readonly RunOptions[];
-  readonly leftOut: readonly string[];
-  readonly required: readonly string[];
-}
-
-function madeOf({ options }: { readonly options: RunOptions }): Made {
-  return { runs: [options], leftOut: options.leftOut ?? [], required: options.required ?? [] };
-}
-
-async function soakOf(caseName: string | undefined, flags: object): Promise<Made> {
-  const all = { yes: true, out: join(home, 'store'), ...flags } as SoakFlags;
-  const { plan: whole } = await planSoak(caseName, all, () => {});
-  const [entry] = entriesOf(whole);
-  const plan = entry?.plan ?? whole;
-  return {
-    runs: ['11', '12'].map((seed) => optionsOfSeed(seed, plan, onTarget)),
-    leftOut: plan.leftOut ?? [],
-    required: entry?.scenario.required ?? plan.required ?? [],
-  };
-}
-
-function configOf(keys: object): string {
-  const path = join(home, 'config.yaml');
-  writeFileSync(path, stringify(keys));
-  return path;
-}
-
-function keyed({ key: [section, key] }: Setting<unknown>, value: string): object {
-  return { [section]: key === undefined ? value : { [key]: value } };
-}
-
-function entriesFor(name: string): Readonly<Record<string, Entry>> {
-  const flagged = ({ flag }: Setting<unknown>, value: string) => ({ [camelCased(flag)]: value });
-  const atTop = (setting: Setting<unknown>, value: string) => configOf(keyed(setting, value));
-  const inScenario = (keys: object) => configOf({ scenarios: { s: { case: name, ...keys } } });
-  return {
-    'a flag of run': async (target, ...set) =>
-      madeOf(await resolve(name, { config: false, target, ...flagged(...set) })),
-    'the library': async (target, ...set) =>
-      madeOf(await readRequest({ case: name, target, ...flagged(...set) })),
-    'the top of the file, in a run': async (target, ...set) =>
-      madeOf(await resolve(name, { config: atTop(...set), target })),
-    'a scenario, in a run': async (target, ...set) =>
-      madeOf(
-        await resolve(undefined, { config: inScenario(keyed(...set)), scenario: 's', target }),
-      ),
-    'a flag of soak': (target, ...set) =>
-      soakOf(name, { config: false, target, ...flagged(...set) }),
-    'the top of the file, in a soak': (target, ...set) =>
-      soakOf(name, { config: atTop(...set), target }),
-    'a scenario, in a soak': (target, ...set) =>
-      soakOf(undefined, { config: inScenario(keyed(...set)), target }),
-    'a matrix': (target, { key }, value) =>
-      soakOf(undefined, { config: inScenario({ matrix: { [key.join('.')]: [value] } }), target }),
-  };
-}
-
-function hasValue(made: Made, name: SettingName, value: string): boolean {
-  if (name === 'required') return made.required.includes(value);
-  // A soak excludes a nemesis by never drawing it.
-  if (name === 'excludedNemeses') return made.runs.every((run) => !run.nemeses.includes(value));
-  const expected = printed(name, (SETTINGS[name] as Setting<unknown>).scalar.parse(value));
-  const shownIn = (run: RunOptions) => shownSettings(run).find((one) => one.name === name)?.value;
-  return made.runs.every((run) => shownIn(run) === expected);
-}
-
 describe.each(Object.entries(TARGETS))('on the %s cluster', (_, target) => {
   test.each(TESTED)('another value of %s changes the run, or is refused', async (name, setting) => {
     expect(valuesOf(name, setting)).not.toEqual([]);
     expect(await effectOf(target(), name, setting)).not.toBe('ignored');
   });
+});
 
+// `testing/pairs/` asks the same of the simulation.
+describe.each(Object.entries(TARGETS).slice(1))('on the %s cluster', (_, target) => {
   test.each(TESTED)('%s reaches every run, or is refused or reported', async (name, setting) => {
     const value = valuesOf(name, setting).at(-1) as string;
     const lost: string[] = [];
     for (const caseName of ['ledger', 'list-append']) {
-      for (const [entry, make] of Object.entries(entriesFor(caseName))) {
-        // A soak has `--seeds` instead.
-        if (name === 'seed' && entry === 'a flag of soak') continue;
-        const made = await orRefused(() => make(target(), setting, value));
-        if (made === 'refused' || hasValue(made, name, value)) continue;
-        const isReported =
-          entry.startsWith('the top') && made.leftOut.includes(setting.key.join('.'));
-        if (!isReported) lost.push(`${caseName}: ${entry}`);
+      for (const place of PLACES) {
+        const named = { name, value, place };
+        const request = { case: caseName, named: [named] };
+        for (const ask of suitsSoak(request) ? [askForRun, askForSoak] : [askForRun]) {
+          const granted = await orRefused(() => ask(request, { target: target() }, onTarget));
+          if (granted !== 'refused' && !isInForce(granted, named))
+            lost.push(`${ask.name}: ${describeRequest(request)}`);
+        }
       }
     }
     expect(lost).toEqual([]);

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { isSpan, type PlanStep } from '../../nemesis/plan/nemesis-span.ts';
 import type { SetupEntry } from '../../reports/comparison/compare-setups.ts';
 import type { ReportedSetting, Versions } from '../../reports/model/run-report.ts';
-import { CASE_SETTINGS } from '../settings/case-settings.ts';
+import { CASE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type SettingName } from '../settings/settings.ts';
 
 const flagsOf = (names: readonly SettingName[]): string[] =>

@@ -3,6 +3,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseRequest, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunOptions } from '../settings/options.ts';
+import type { Settings } from '../settings/settings.ts';
 
 /**
  * The case of a run.
@@ -25,4 +26,11 @@ export function requestFor(options: RunOptions, tidbVersion: string): CaseReques
   const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
   const rng = (label: string): Rng => new Rng(options.seed, label);
   return { ...options, rng, caseOverrides: { quotaProbe, ...options.caseOverrides } };
+}
+
+/** The settings of a run, with the default of its quota probe. */
+export function settingsInForce(options: RunOptions): Settings {
+  const { quotaProbe } = requestFor(options, options.profile).caseOverrides;
+  const { caseOverrides, memory } = options;
+  return { ...options, ...caseOverrides, ...memory, ...(quotaProbe && { quotaProbe }) };
 }

@@ -20,7 +20,8 @@ export class ProgressProbe {
   /** The probes that have not ended. */
   running = 0;
   private begun = 0;
-  private hasTable = false;
+  /** The name of the table, once it exists. */
+  private table: string | undefined;
 
   constructor(
     private readonly cluster: Pick<World, 'source' | 'nowUs' | 'defineProbeTable'>,
@@ -38,7 +39,7 @@ export class ProgressProbe {
     const points = RANGE_STARTS.map((start) => `(${start})`).join(', ');
     await this.inSession(async (session) => {
       await session.execute(CREATE_TABLE);
-      this.hasTable = true;
+      this.table = PROBE_TABLE;
       await session.execute(`SPLIT TABLE ${PROBE_TABLE} BY ${points}`).catch(ignoreFailure);
     });
   }
@@ -46,10 +47,9 @@ export class ProgressProbe {
   /** Called at every step of the safety phase. */
   step(): void {
     const { cluster, progress } = this;
-    const canProbe = this.hasTable || cluster.defineProbeTable !== undefined;
+    const canProbe = (this.table ?? cluster.defineProbeTable) !== undefined;
     if (!canProbe || !progress.update(cluster.nowUs())) return;
-    if (!this.hasTable) cluster.defineProbeTable?.(CREATE_TABLE);
-    this.hasTable = true;
+    this.table ??= cluster.defineProbeTable?.(CREATE_TABLE);
     void this.probe();
   }
 
@@ -60,7 +60,7 @@ export class ProgressProbe {
     const error = await this.inSession(async (session) => {
       await setQuota(session, NO_QUOTA);
       await session.execute('BEGIN OPTIMISTIC');
-      await session.execute(`INSERT INTO ${PROBE_TABLE} VALUES ${rows}`);
+      await session.execute(`INSERT INTO ${this.table} VALUES ${rows}`);
       await session.execute('COMMIT');
     }).then(() => undefined, failureText);
     this.running--;

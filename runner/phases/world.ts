@@ -22,7 +22,7 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
    */
   drainLogs(sink: (node: string, line: string, atUs?: number) => void): void;
   /** Only the simulation can create a table at any time, whatever the faults are. */
-  defineProbeTable?(sql: string): void;
+  defineProbeTable?(sql: string): string;
   /** Only of real servers; undefined if Wavetank cannot see their machine. */
   machineLoad?(fromUs: number, untilUs: number): MachineLoad | undefined;
   /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */

@@ -6,31 +6,31 @@ import { isNotExercised } from '../../reports/summary/check-counts.ts';
 import { countSituations } from '../../reports/summary/situations.ts';
 import { joined } from '../../reports/terminal/terminal.ts';
 import type { SituationCounts } from '../../rules/situations.ts';
-import { requestFor } from '../phases/case-for.ts';
+import { settingsInForce } from '../phases/case-for.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { AdvisedRun } from '../settings/provocation.ts';
 import { describeIdleNemeses, describeMissingSituations } from './requirements.ts';
 
-/** The check `run.required`, for a run that has `require` or lacks a fault that the user named. */
+/** The check `run.required`, for a run that has `require` or lacks something that the user named. */
 export function checkRequired(
   options: RunOptions,
   { checks, faults, ofServers }: Pick<PhasesResult, 'checks' | 'faults' | 'ofServers'>,
   counters: Counters,
 ): CheckResult[] {
-  const { required = [], requiredNemeses = [] } = options;
+  const { required = [], requiredNemeses = [], conflicts = [] } = options;
   // A run that has failed or was aborted may have ended before the turn of a nemesis.
   const hasPassed = checks.every(({ verdict }) => verdict === 'valid');
   const { omitted = [] } = ofServers ?? {};
   // Other times would not help a step that the servers have omitted.
   const expected = requiredNemeses.filter((name) => omitted.length === 0 || !isStepName(name));
   const idle = describeIdleNemeses(expected, counters, faults);
-  const missingFaults = hasPassed ? joined([idle, ...omitted], '; ') : '';
-  if (required.length === 0 && missingFaults === '') return [];
+  const lacking = hasPassed ? joined([...conflicts, idle, ...omitted], '; ') : '';
+  if (required.length === 0 && lacking === '') return [];
   const result = checkRule('run.required', (collector) => {
     const counts = situationsOf(checks, counters);
     const missing = describeMissingSituations(required, counts, advisedRunOf(options));
-    const cause = joined([missing, missingFaults], '; ');
+    const cause = joined([missing, lacking], '; ');
     if (cause !== '') collector.inconclusive(cause);
     return required.length + requiredNemeses.length;
   });
@@ -47,10 +47,5 @@ export function situationsOf(checks: readonly CheckResult[], counters: Counters)
 }
 
 export function advisedRunOf(options: RunOptions): AdvisedRun {
-  const { quotaProbe } = requestFor(options, options.profile).caseOverrides;
-  const { caseOverrides, memory } = options;
-  return {
-    case: options.case,
-    settings: { ...options, ...caseOverrides, ...memory, ...(quotaProbe && { quotaProbe }) },
-  };
+  return { case: options.case, settings: settingsInForce(options) };
 }

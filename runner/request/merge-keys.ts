@@ -13,10 +13,12 @@ import type { FileSettings, RunKeys, Scenario } from '../scenarios/scenario.ts';
 import { DEFAULT_CASE } from '../settings/defaults.ts';
 import {
   describesOtherTarget,
+  isNeutral,
   namesIn,
   refusalByCase,
   refusalOf,
   rejectIneffective,
+  rejectMissingFeatures,
   type Tested,
   without,
 } from '../settings/fates.ts';
@@ -28,6 +30,7 @@ import {
   setAmong,
 } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
+import { exclusionsOf } from './exclusions.ts';
 import { locate } from './locate.ts';
 
 export interface KeySources {
@@ -90,7 +93,14 @@ export async function mergeKeys(all: KeySources): Promise<MergedKeys> {
 
   const inherited = { settings: without(top.settings, dropped), ...(plan && { plan }) };
   const merged = overridden(overridden(inherited, own), { ...given, settings: {} });
-  const settings = { ...merged.settings, ...given.settings };
+  const excludedNemeses = exclusionsOf([inherited, own, given]);
+  const settings = {
+    ...merged.settings,
+    ...given.settings,
+    ...(excludedNemeses && { excludedNemeses }),
+  };
+  if (target.isSimulated)
+    rejectMissingFeatures(settings, target.versionOf(settings.profile).profile);
   const lacksPlan = top.plan !== plan && !replaced.includes('plan');
   const unwanted = [...dropped.filter((key) => isAsked(key, open)), ...ofOtherRows];
   return {
@@ -114,25 +124,15 @@ function keyOf(name: SettingName): string {
 
 /** Servers without faults fulfil `nemesis: none`, although they do not take the key. */
 function isAsked(name: SettingName, settings: Settings): boolean {
-  if (name !== 'nemeses') return settings[name] !== undefined;
-  return settings.nemeses?.some((nemesis) => nemesis !== 'none') === true;
+  return settings[name] !== undefined && !isNeutral(name, settings[name]);
 }
-
-/** These keys suit an application whichever case the file is about. */
-const FOR_ANY_APPLICATION: readonly SettingName[] = [
-  'out',
-  'seed',
-  'profile',
-  'bugs',
-  'expectedFindings',
-];
 
 /** The keys that would not suit this case, because the file is about another. */
 function meantForFileCase(name: string, isApplication: boolean): readonly string[] {
   // The hour of node kills that suits the ledger would test little of an application.
   if (isApplication) {
-    const all = SETTING_LIST.map(([setting]) => setting);
-    return [...all.filter((setting) => !FOR_ANY_APPLICATION.includes(setting)), 'plan'];
+    const others = SETTING_LIST.filter(([, { application }]) => application !== 'from any file');
+    return [...others.map(([setting]) => setting), 'plan'];
   }
   // Nor would it leave the case `memory` much time on a real server.
   return capabilitiesOf(name).searchesMemory ? ['nemeses', 'preset', 'plan'] : [];

@@ -6,22 +6,27 @@ import { UsageError } from '../../base/usage-error.ts';
 import { ALL_CASES } from '../../cases/index.ts';
 import { loadExtension } from '../../extensions.ts';
 import { findNemesis } from '../../nemesis/index.ts';
+import { settingsInForce } from '../phases/case-for.ts';
 import type { Given } from '../run/load-definitions.ts';
 import { combinationsOf, selectScenarios, writtenKeys } from '../scenarios/combinations.ts';
 import type { FileSettings, RunKeys, Scenario } from '../scenarios/scenario.ts';
 import { isCodeFile } from '../settings/case-name.ts';
+import { conflictsAmong } from '../settings/conflicts.ts';
 import { DEFAULTS } from '../settings/defaults.ts';
+import { rejectHarmful } from '../settings/fates.ts';
 import { requiredByPlan } from '../settings/named-faults.ts';
 import { type RunOptions, resolveOptions, topologyFor } from '../settings/options.ts';
 import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
 import { namedScenario } from '../settings/replay-command.ts';
 import { rejectLateDefects } from '../settings/seeded-defects.ts';
+import type { Settings } from '../settings/settings.ts';
 import { assertCounts, targetOf } from '../settings/target.ts';
 import type { WrittenPlan } from '../settings/written-plan.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import type { RunCommandFlags } from './common-flags.ts';
 import { configFileOf, DEFAULT_CONFIG } from './config-file.ts';
+import { rejectExcluded } from './exclusions.ts';
 import { inScenario } from './in-scenario.ts';
 import { located } from './locate.ts';
 import { type KeySources, type MergedKeys, mergeKeys } from './merge-keys.ts';
@@ -89,9 +94,10 @@ async function resolveScenario(
   return { ...resolved, options: { ...resolved.options, scenario: named } };
 }
 
-/** It has at most eight digits, so that it can be read out. */
+/** It has at most eight digits, so that it can be read out. Wavetank's own tests fix it. */
 function drawSeed(): string {
-  return String(randomInt(1, 100_000_000));
+  const { WAVETANK_TEST_SEED } = process.env;
+  return WAVETANK_TEST_SEED || String(randomInt(1, 100_000_000));
 }
 
 /** @param seed the seed if none is set */
@@ -115,7 +121,12 @@ async function resolveWith(
   const onNodes = await withNodesFor(limited.options, merged, written);
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
   const { leftOut, chosen } = merged;
-  const options = { ...onNodes, ...(leftOut.length > 0 && { leftOut }) };
+  const conflicts = sources.scenario?.whole.kept ? [] : conflictsOf(resolved, chosen);
+  const options = {
+    ...onNodes,
+    ...(leftOut.length > 0 && { leftOut }),
+    ...(conflicts.length > 0 && { conflicts }),
+  };
   if (written === undefined) {
     // A shrunk run, which has a plan, may fail in the checks after its workload.
     rejectLateDefects(options.bugs, options.runTimeUs);
@@ -126,7 +137,13 @@ async function resolveWith(
   // Beside a plan, a nemesis of the command line acts only through the faults that bear its name.
   const flagged = given.nemeses?.filter(findNemesis) ?? [];
   const required = [...new Set([...requiredByPlan(steps), ...flagged])];
+  rejectExcluded(required, options.excludedNemeses);
   return { ...limited, options: requiring({ ...options, plan }, required), out };
+}
+
+/** Why settings that the user has chosen cannot act in a run with these options. */
+export function conflictsOf(options: RunOptions, chosen: Settings): string[] {
+  return [...conflictsAmong(chosen, settingsInForce(options)).values()];
 }
 
 function requiring(options: RunOptions, requiredNemeses: readonly string[]): RunOptions {
@@ -184,6 +201,7 @@ export async function withNodesFor(
 ): Promise<RunOptions> {
   if (targetOf(options).faults !== 'external') return options;
   const servers = await loadExtension('serverTargets');
+  if (!servers.isDisposable(options)) rejectHarmful(options.case, chosen);
   servers.rejectMissingStorage(options, chosen, plan);
   const onNodes = servers.withNodes(options);
   if (targetOf(options).topology === 'file') assertCounts(chosen, onNodes.topology);

@@ -35,6 +35,8 @@ export async function run(request: NodeRunRequest): Promise<RunReport> {
   const startedMs = performance.now();
   rejectOversizedLedger(request.options);
   const loaded = await loadDefinitions(request.options, request.given);
+  for (const conflict of loaded.options.conflicts ?? [])
+    request.progress.say(`warning: the result will be unknown: ${conflict}`);
   const warning = missingTurnWarning(loaded.options);
   if (warning !== undefined) request.progress.say(warning);
   const writer = new RunWriter(request, loaded.options, startedMs);

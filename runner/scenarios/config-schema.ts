@@ -2,13 +2,8 @@
 import * as z from 'zod';
 import { scalarSchema } from '../settings/checked-yaml.ts';
 import { durationOf, MAX_UNKNOWN, someText, wholeNumber } from '../settings/scalar.ts';
-import {
-  expandList,
-  SETTING_LIST,
-  SETTINGS,
-  type Setting,
-  splitList,
-} from '../settings/settings.ts';
+import type { Setting } from '../settings/setting.ts';
+import { expandList, SETTING_LIST, SETTINGS, splitList } from '../settings/settings.ts';
 import { nearMatches, SYNONYMS } from '../settings/suggest.ts';
 import { PLAN_STEPS, type WrittenStep } from '../settings/written-plan.ts';
 

@@ -1,23 +1,23 @@
 /**
- * Every setting has one of three fates, and this file decides the first two for all targets:
+ * Every setting has one of three fates, which follow from its row in `settings.ts`:
  *
  * - It takes effect.
- * - It is refused before anything runs, because the case or the target cannot take it.
- * - It makes the result *unknown*, if only the run can show that it had no effect
- *   (`runner/report/requirements.ts`).
+ * - It is refused before anything runs, because the case, the target or the version cannot take it.
+ * - It makes the result *unknown*, if another setting keeps it from acting (`conflicts.ts`), or if
+ *   only the run can show that it had no effect (`runner/report/requirements.ts`).
  *
  * A key at the top of the configuration may have been written for another target or case. It is
  * then left out, and the result says so.
  */
 
 import { formatCommand } from '../../base/format-command.ts';
+import { dependsOnRelease, firstReleaseWith, hasFeature } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
-import { CASE_SETTINGS, settingsOfCase } from './case-settings.ts';
-import { LOCAL } from './servers-target.ts';
-import { EVIDENCE_SETTINGS, FAULT_SETTINGS, NODE_COUNTS } from './setting-groups.ts';
-import { SETTINGS, type SettingName, type Settings } from './settings.ts';
+import { settingsOfCase } from './case-settings.ts';
+import { NODE_COUNTS } from './setting-groups.ts';
+import { rowOf, type SettingName, type Settings } from './settings.ts';
 import { type RunTarget, targetOf } from './target.ts';
 
 /** What a command tests. */
@@ -28,39 +28,70 @@ export interface Tested {
   readonly application?: Deployment | undefined;
 }
 
+/** Why a setting would have no effect, with the remedy; undefined if it takes effect. */
+type Refusal = (name: SettingName, value: unknown) => string | undefined;
+
 /** Prefixes a refusal with the place where the setting was made. */
 type Locate = (name: SettingName, refusal: string) => string;
 
-const AS_FLAG: Locate = (name, refusal) => `--${SETTINGS[name].flag}: ${refusal}`;
+const AS_FLAG: Locate = (name, refusal) => `--${rowOf(name).flag}: ${refusal}`;
 
 export function namesIn(settings: Settings): SettingName[] {
   const names = Object.keys(settings) as SettingName[];
   return names.filter((name) => settings[name] !== undefined);
 }
 
-/** Throws a `UsageError` for the first of these settings that would have no effect. */
-export function rejectIneffective(tested: Tested, asked: Settings, locate = AS_FLAG): void {
-  for (const name of namesIn(asked)) {
-    const refusal = refusalOf(tested, name, asked[name]);
+function rejectFirst(settings: Settings, refusalFor: Refusal, locate = AS_FLAG): void {
+  for (const name of namesIn(settings)) {
+    const refusal = refusalFor(name, settings[name]);
     if (refusal !== undefined) throw new UsageError(locate(name, refusal));
   }
 }
 
-/** Like {@link rejectIneffective}, for settings that a soak generates or that have no case. */
-export function rejectUnsupported(target: RunTarget, settings: Settings): void {
-  for (const name of namesIn(settings)) {
-    const refusal = refusalByTarget(target, name, settings[name]);
-    if (refusal !== undefined) throw new UsageError(AS_FLAG(name, refusal));
-  }
+/** Throws a `UsageError` for the first of these settings that would have no effect. */
+export function rejectIneffective(tested: Tested, asked: Settings, locate = AS_FLAG): void {
+  rejectFirst(asked, (name, value) => refusalOf(tested, name, value), locate);
 }
 
-/** Why a setting would have no effect, with the remedy; undefined if it takes effect. */
+/** Like {@link rejectIneffective}, for settings that a soak generates or that have no case. */
+export function rejectUnsupported(target: RunTarget, settings: Settings): void {
+  rejectFirst(settings, (name, value) => refusalByTarget(target, name, value));
+}
+
+/**
+ * Throws a `UsageError` for a setting that this version of TiDB lacks.
+ *
+ * @param shown what the message calls the version
+ */
+export function rejectMissingFeatures(
+  settings: Settings,
+  version: string | undefined,
+  shown = version,
+): void {
+  rejectFirst(settings, (name, value) => {
+    const feature = missingFeature(version, name);
+    if (feature === undefined || isNeutral(name, value)) return undefined;
+    return `${shown} has no ${feature}: leave out this flag, or use ${firstReleaseWith(feature)} or later`;
+  });
+}
+
+/** Throws a `UsageError` for a setting that only disposable servers may get. */
+export function rejectHarmful(caseName: string, settings: Settings): void {
+  rejectFirst(settings, (name, value) => refusalOfHarm(caseName, name, value));
+}
+
 export function refusalOf(tested: Tested, name: SettingName, value: unknown): string | undefined {
   const { case: caseName, target, application } = tested;
-  const hasScale = target.isSimulated || capabilitiesOf(caseName).verifiesTransfers;
-  if (name === 'scaleDenominator' && !hasScale && value !== 1)
-    return 'on real servers only the ledger has a scale: leave it out';
-  return refusalByCase(caseName, name, application) ?? refusalByTarget(target, name, value);
+  const needsLedger = rowOf(name).needsLedgerOnServers && !target.isSimulated;
+  if (needsLedger && !capabilitiesOf(caseName).verifiesTransfers && !isNeutral(name, value))
+    return 'on real servers only the ledger has this option: leave it out';
+  // Only the content of a servers file shows whether they are disposable.
+  const isShared = !target.isDisposable && target.place.kind !== 'file';
+  return (
+    refusalByCase(caseName, name, application) ??
+    refusalByTarget(target, name, value) ??
+    (isShared ? refusalOfHarm(caseName, name, value) : undefined)
+  );
 }
 
 export function refusalByCase(
@@ -68,46 +99,47 @@ export function refusalByCase(
   name: SettingName,
   application?: Deployment,
 ): string | undefined {
-  const setting = CASE_SETTINGS.find((each) => each === name);
-  if (setting === undefined) return undefined;
+  const row = rowOf(name);
+  if (row.group !== 'case') return undefined;
   if (application !== undefined)
-    return setting === 'concurrency' ? undefined : 'an application does not have this option';
+    return row.application ? undefined : 'an application does not have this option';
   if (caseName !== ALL_CASES) {
-    const isTaken = settingsOfCase(caseName).includes(setting);
+    const isTaken = settingsOfCase(caseName).some((each) => each === name);
     return isTaken ? undefined : `the case ${caseName} does not have this option`;
   }
-  // The seeds of all cases draw their own sizes, which these two would contradict.
-  if (setting !== 'ledgerAgeUs' && setting !== 'rows') return undefined;
+  if (!row.needsOneCase) return undefined;
   return `only the ledger has this option: use ${formatCommand('soak', ['ledger'])}`;
 }
 
 /** @param value absent for a setting of any value */
 export function refusalByTarget(
-  target: RunTarget,
+  { place }: RunTarget,
   name: SettingName,
   value?: unknown,
 ): string | undefined {
-  if (target.faults === 'none' && FAULT_SETTINGS.some((each) => each === name)) {
-    if (name === 'nemeses' && asksForNoFaults(value)) return undefined;
-    return (
-      'Wavetank cannot inject faults into servers that it did not start: ' +
-      'leave it out, or start the servers with --target=local or --target=processes:<file>'
-    );
-  }
-  if (!target.refusedSettings.includes(name)) return undefined;
-  return `works only with ${whereAccepted(name, target)}`;
+  const { targets } = rowOf(name);
+  if (targets === undefined || targets.kinds.includes(place.kind)) return undefined;
+  return isNeutral(name, value) ? undefined : targets.refusal;
 }
 
-function asksForNoFaults(nemeses: unknown): boolean {
-  return Array.isArray(nemeses) && nemeses.every((name) => name === 'none');
+function refusalOfHarm(caseName: string, name: SettingName, value: unknown): string | undefined {
+  if (!rowOf(name).needsDisposable || isNeutral(name, value)) return undefined;
+  if (capabilitiesOf(caseName).searchesMemory) return undefined;
+  return 'it may damage servers that Wavetank has not started: leave it out, or use --target=local';
 }
 
-function whereAccepted(name: SettingName, target: RunTarget): string {
-  if (name === 'tidbSwitches' || name === 'base') return '--target=local';
-  if (target.isSimulated) return '--target';
-  if (name === 'bugs') return 'the simulated cluster: leave it out, or use --target=sim';
-  if (target === LOCAL) return 'existing servers: leave it out';
-  return 'the simulated cluster and --target=local: leave it out, or use one of those targets';
+/** Whether a value asks for nothing, as `--nemesis=none` does. */
+export function isNeutral(name: SettingName, value: unknown): boolean {
+  return value !== undefined && [value].flat().every((each) => `${each}` === rowOf(name).neutral);
+}
+
+export function hasSetting(version: string | undefined, name: SettingName): boolean {
+  return missingFeature(version, name) === undefined;
+}
+
+function missingFeature(version: string | undefined, name: SettingName) {
+  const { variable = '', feature = variable } = rowOf(name);
+  return dependsOnRelease(feature) && !hasFeature(version, feature) ? feature : undefined;
 }
 
 /**
@@ -121,12 +153,11 @@ export function describesOtherTarget(
   ofFile: string | undefined,
 ): boolean {
   if (ofFile === target.name) return false;
-  const isAmong = (names: readonly string[]): boolean => names.includes(name);
+  const { group, isSized = false } = rowOf(name === 'plan' ? 'nemeses' : name);
   // Others may use an existing cluster, so it gets only the faults that were configured for it.
-  if (isAmong([...FAULT_SETTINGS, 'plan']))
-    return target.faults === 'on request' || target.faults === 'none';
-  if (isAmong(NODE_COUNTS)) return target.topology !== 'flags';
-  return ofFile !== undefined && isAmong([...target.ownSizes, ...EVIDENCE_SETTINGS]);
+  if (group === 'faults') return target.faults === 'on request' || target.faults === 'none';
+  if (group === 'nodes') return target.topology !== 'flags';
+  return ofFile !== undefined && (group === 'evidence' || (isSized && !target.isSimulated));
 }
 
 /** The settings without those that the target refuses, or that its own servers decide. */

@@ -12,7 +12,7 @@ import type { SqlScript } from '../../cases/memory/scripts/parse-script.ts';
 import type { SkippedFile } from '../../cases/memory/scripts/source-file.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
-import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
+import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
 import {
@@ -25,19 +25,21 @@ import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { FaultPlan, NemesisMode } from '../../nemesis/plan/plan.ts';
 import type { SituationName } from '../../rules/situations.ts';
 import { isCodeFile } from './case-name.ts';
-import { type CASE_SETTINGS, settingsOfCase } from './case-settings.ts';
+import { settingsOfCase } from './case-settings.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
 import { changesSchema } from './dimensions.ts';
-import { rejectUnsupported } from './fates.ts';
+import { rejectMissingFeatures, rejectUnsupported } from './fates.ts';
 import { sizesOfRows } from './production-sizes.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
+  type CASE_SETTINGS,
   COMMIT_SETTINGS,
   type EVIDENCE_SETTINGS,
   MEMORY_SETTINGS,
+  TARGET_SETTINGS,
 } from './setting-groups.ts';
-import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
+import { SETTING_LIST, SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed } from './suggest.ts';
 import { type RunTarget, targetOf } from './target.ts';
 
@@ -106,6 +108,8 @@ export interface RunOptions extends NamedEvidence {
   readonly required?: readonly SituationName[];
   /** The nemeses that the user has named. The run is unknown unless each of them acts. */
   readonly requiredNemeses?: readonly string[];
+  /** Why settings that the user has named cannot act, which makes the run unknown. */
+  readonly conflicts?: readonly string[];
   /** The keys at the top of the configuration that do not apply to this run. */
   readonly leftOut?: readonly string[];
   /** The nodes of a target; absent: those of the simulated cluster. */
@@ -199,6 +203,8 @@ export function resolveOptions(
   const { profile, ...installed } = target.versionOf(settings.profile);
   const txnStyles = settings.txnStyles && target.stylesOf(settings.txnStyles, profile);
   changesSchema({ case: caseName, nemeses });
+  const memory = setAmong(MEMORY_SETTINGS, settings);
+  rejectMissingFeatures(memory, profile);
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);
   return {
@@ -223,10 +229,10 @@ export function resolveOptions(
       ...settings,
       ...(txnStyles && { txnStyles }),
     }),
-    memory: memoryOverridesOf(settings, profile),
+    memory,
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(Object.keys(background).length === 0 ? {} : { background }),
-    ...setAmong(target.savedSettings, settings),
+    ...setAmong(target.isSimulated ? [] : TARGET_SETTINGS, settings),
     ...(application && { application }),
   };
 }
@@ -347,44 +353,10 @@ export function topologyFor(options: RunOptions): Topology {
   return { ...topologyOf({ tidb, tikv, pd }), ...instances };
 }
 
-/** The system variable of each setting; `tmp-storage-quota` is in TiDB's configuration file. */
-export const VARIABLES = {
-  memQuotaBytes: 'tidb_mem_quota_query',
-  oomAction: 'tidb_mem_oom_action',
-  rateLimitAction: 'tidb_enable_rate_limit_action',
-  executorConcurrency: 'tidb_executor_concurrency',
-  tmpStorage: 'tidb_enable_tmp_storage_on_oom',
-  serverMemoryLimit: 'tidb_server_memory_limit',
-  asyncCommit: 'tidb_enable_async_commit',
-  onePhaseCommit: 'tidb_enable_1pc',
-} as const satisfies Partial<Record<SettingName, string>>;
-
-/** A memory or commit setting needs a system variable, unless it is one of these. */
-({ tmpStorageQuotaBytes: true, onPanic: true, knownPanic: true }) satisfies Record<
-  Exclude<keyof MemoryOverrides | (typeof COMMIT_SETTINGS)[number], keyof typeof VARIABLES>,
-  true
->;
-
-/** Variables that were added in v6.1 or later. */
-const LATER = ['oomAction', 'tmpStorage', 'serverMemoryLimit'] as const;
-
-export function hasSetting(profile: ProfileName, name: SettingName): boolean {
-  return PROFILES[profile].memory.serverLimit !== 'none' || !LATER.some((later) => later === name);
-}
-
-/** Throws a `UsageError` for a memory setting that the version does not have. */
-function memoryOverridesOf(settings: Settings, profile: ProfileName): MemoryOverrides {
-  for (const name of LATER) {
-    if (hasSetting(profile, name) || settings[name] === undefined) continue;
-    throw new UsageError(`--${SETTINGS[name].flag}: ${profile} has no ${VARIABLES[name]}`);
-  }
-  return setAmong(MEMORY_SETTINGS, settings);
-}
-
 export function systemVariables(settings: Settings): [name: string, value: string][] {
-  const names = Object.keys(VARIABLES) as (keyof typeof VARIABLES)[];
-  const set = names.filter((name) => settings[name] !== undefined);
-  return set.map((name) => [VARIABLES[name], String(settings[name])]);
+  return SETTING_LIST.flatMap(([name, { variable }]): [string, string][] =>
+    variable === undefined || settings[name] === undefined ? [] : [[variable, `${settings[name]}`]],
+  );
 }
 
 /** The options that say where real servers are, or how to start them. */

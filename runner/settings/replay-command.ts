@@ -4,6 +4,7 @@ import { formatByteSize } from '../../base/size.ts';
 import { formatMemoryMix, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
+import { refusalByTarget } from './fates.ts';
 import type { NamedScenario, RunOptions } from './options.ts';
 import { portable, portablePath } from './project-path.ts';
 import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
@@ -85,7 +86,8 @@ export function changedSettings(options: RunOptions) {
 /** Every setting that decides a run, as flag values, in the order of the help text. */
 export function shownSettings(options: RunOptions) {
   const { caseOverrides, memory, commit, background } = options;
-  const { refusedSettings, topology, versionOption } = targetOf(options);
+  const target = targetOf(options);
+  const { topology, versionOption } = target;
   const values: Partial<Record<SettingName, unknown>> = {
     ...options,
     ...caseOverrides,
@@ -96,11 +98,16 @@ export function shownSettings(options: RunOptions) {
   };
   const hasStores = options.topology?.nodes.some(({ kind }) => kind === 'tikv') ?? true;
   const hidden: readonly string[] = [
-    ...refusedSettings,
     ...(topology === 'flags' && hasStores ? [] : NODE_COUNTS),
     ...(isOpenEnded(options) ? ['runTimeUs'] : []),
   ];
-  const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));
+  // Servers that get no faults still show that they have none.
+  const set = SETTING_LIST.filter(
+    ([name, { group }]) =>
+      values[name] !== undefined &&
+      !hidden.includes(name) &&
+      (group === 'faults' || refusalByTarget(target, name) === undefined),
+  );
   return set.map(([name, { flag }]) => ({ name, flag, value: printed(name, values[name]) }));
 }
 

@@ -13,13 +13,6 @@ import { SCHEMA_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
 import { parseAddress, parseClusterAddress } from './address.ts';
 import { styleProblem, TIDB_SWITCHES } from './dimensions.ts';
 import { FINAL_WAITS_US } from './final-waits.ts';
-import {
-  CLUSTER_SETTINGS,
-  EVIDENCE_SETTINGS,
-  NODE_COUNTS,
-  SIZED_FOR_SIMULATION,
-  TARGET_SETTINGS,
-} from './setting-groups.ts';
 import type { RunTarget, SeedLimits } from './target.ts';
 import { DEFAULT_PROFILE } from './tidb-version.ts';
 
@@ -40,9 +33,6 @@ export const SERVERS: Omit<RunTarget, 'name' | 'place' | 'topology' | 'faults'> 
   isSimulated: false,
   isDisposable: false,
 
-  refusedSettings: CLUSTER_SETTINGS,
-  savedSettings: TARGET_SETTINGS,
-  ownSizes: SIZED_FOR_SIMULATION,
   preset: 'hot',
   rowBytes: 150,
   smallestScale: Number.POSITIVE_INFINITY,
@@ -95,7 +85,6 @@ export const LOCAL: RunTarget = {
   topology: 'flags',
   faults: 'external',
   isDisposable: true,
-  refusedSettings: ['bugs', 'passwordFile', ...EVIDENCE_SETTINGS],
   soak: {
     ...SERVERS.soak,
     limits: AUDITED_SEED_LIMITS,
@@ -110,14 +99,10 @@ export const FILE_PREFIX = 'processes:';
 export function serversNamed(name: string): RunTarget {
   if (name === LOCAL.name) return LOCAL;
   if (name.startsWith(FILE_PREFIX)) {
-    // These describe the file's servers, or `assertCounts` refuses them.
-    const refusedSettings = CLUSTER_SETTINGS.filter(
-      (each) => !NODE_COUNTS.some((one) => one === each),
-    );
     const place = { kind: 'file', path: name.slice(FILE_PREFIX.length) } as const;
     // The file may describe servers that Wavetank starts.
     const soak = { ...SERVERS.soak, limits: AUDITED_SEED_LIMITS };
-    return { ...SERVERS, name, place, topology: 'file', faults: 'external', refusedSettings, soak };
+    return { ...SERVERS, name, place, topology: 'file', faults: 'external', soak };
   }
   if (name.startsWith('kubernetes:')) {
     const place = { kind: 'kubernetes', cluster: parseClusterAddress(name) } as const;

@@ -1,59 +1,23 @@
-import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
+/** The names of the settings that declare each group. */
 
-export const NODE_COUNTS = ['tidb', 'tikv', 'pd'] as const;
+import type { Group } from './setting.ts';
+import { SETTING_LIST, type SETTINGS, type SettingName } from './settings.ts';
 
-export const FAULT_SETTINGS = ['nemeses', 'excludedNemeses', 'nemesisMode'] as const;
+type NameIn<Of extends Group> = {
+  [Name in SettingName]: (typeof SETTINGS)[Name] extends { group: Of } ? Name : never;
+}[SettingName];
 
-export const MEMORY_SETTINGS = [
-  'memQuotaBytes',
-  'oomAction',
-  'rateLimitAction',
-  'executorConcurrency',
-  'tmpStorage',
-  'serverMemoryLimit',
-  'tmpStorageQuotaBytes',
-  'onPanic',
-  'knownPanic',
-] as const;
+function namesOf<Of extends Group>(...groups: Of[]): readonly NameIn<Of>[] {
+  const rows = SETTING_LIST.filter(([, { group }]) => groups.some((each) => each === group));
+  return rows.map(([name]) => name as NameIn<Of>);
+}
 
-/** Where existing TiDB servers show what their statements did. Wavetank never guesses these. */
-export const EVIDENCE_SETTINGS = ['logFiles', 'tmpStoragePaths', 'statusAddresses'] as const;
+export const NODE_COUNTS = namesOf('nodes');
+export const MEMORY_SETTINGS = namesOf('memory');
+export const COMMIT_SETTINGS = namesOf('commit');
+export const BACKGROUND_SETTINGS = namesOf('background');
+export const EVIDENCE_SETTINGS = namesOf('evidence');
+export const CASE_SETTINGS = namesOf('case');
 
-/** Settings that only real servers have. */
-export const TARGET_SETTINGS = [
-  'target',
-  'base',
-  'passwordFile',
-  'tidbSwitches',
-  ...EVIDENCE_SETTINGS,
-] as const;
-
-export const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
-
-export const BACKGROUND_SETTINGS = [
-  'gcLifeTimeUs',
-  'splitMergeIntervalUs',
-  'maxStoreDownTimeUs',
-] as const satisfies readonly (keyof BackgroundWork)[];
-
-/** Settings that apply only to a cluster that Wavetank builds from flags. */
-export const CLUSTER_SETTINGS = [
-  ...NODE_COUNTS,
-  'maxReplicas',
-  'profile',
-  'bugs',
-  'base',
-  'tidbSwitches',
-  // The quota is a session variable, and the other two are Wavetank's own.
-  ...MEMORY_SETTINGS.filter((name) => !['memQuotaBytes', 'onPanic', 'knownPanic'].includes(name)),
-  ...COMMIT_SETTINGS,
-  ...BACKGROUND_SETTINGS,
-] as const;
-
-/** The values of a scale model, or of a simulated version, do not suit real servers. */
-export const SIZED_FOR_SIMULATION = [
-  'profile',
-  'serverMemoryLimit',
-  'tmpStorageQuotaBytes',
-  ...BACKGROUND_SETTINGS,
-] as const;
+/** A run on real servers saves these to reach them again. */
+export const TARGET_SETTINGS = namesOf('servers', 'evidence');

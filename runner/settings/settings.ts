@@ -1,3 +1,8 @@
+/**
+ * The single table of a run's settings. The flags, the keys of `harness.config.yaml`, their
+ * validation, their fates and the help text are all derived from it.
+ */
+
 import { formatCommand } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
@@ -27,6 +32,22 @@ import {
   TABLE_SIZE,
   wholeNumber,
 } from './scalar.ts';
+import { many, NAMES, one, type Setting } from './setting.ts';
+import {
+  BACKGROUND,
+  BUILT,
+  CASE,
+  COMMIT,
+  EVIDENCE,
+  EXISTING,
+  FAULTS,
+  GLOBAL_MEMORY,
+  NODES,
+  SIMULATED,
+  STARTED,
+  TIDB_CASE,
+  WITHOUT_FOLLOWERS,
+} from './setting-scopes.ts';
 import { TIDB_VERSION } from './tidb-version.ts';
 
 const NOT_AN_ADDRESS = /^(?:kubernetes:|processes:)./;
@@ -45,25 +66,6 @@ export const TARGET: Scalar<string> = {
   },
 };
 
-/**
- * The single table of a run's settings. The flags, the keys of `harness.config.yaml`, their
- * validation and the help text are all derived from it.
- */
-
-export interface Setting<T> {
-  /** Flag without its dashes; tipocket's name where it has one. */
-  readonly flag: string;
-  /** Its location in the configuration file: section, if any, and key. */
-  readonly key: readonly [string] | readonly [section: string, key: string];
-  /** Placeholder of the value in the help text. */
-  readonly value: string;
-  /** One line of help, with the unit where there is one. */
-  readonly help: string;
-  readonly scalar: Scalar<T>;
-  /** Several values: a list in the file, separated by commas in the flag. */
-  readonly many: boolean;
-}
-
 /** The shortest allowed run time, µs. Shrunk runs can be very short. */
 export const SHORTEST_RUN_US = 1000;
 /**
@@ -80,40 +82,6 @@ const BACKGROUND_DELAY: Scalar<number> = {
   expected: 'a duration of at least 1s, such as 30s or 10m',
 };
 
-/** Names that cannot be derived from the key. */
-interface Names<Flag extends string> {
-  readonly flag?: Flag;
-  readonly value?: string;
-}
-type LastKey<Path extends string> = Path extends `${string}.${infer Key}` ? Key : Path;
-
-/**
- * A row of the table. The flag is named after the key, and its placeholder after the last word,
- * unless the scalar or `names` say otherwise.
- */
-function one<T, const Path extends string, const Flag extends string = LastKey<Path>>(
-  path: Path,
-  scalar: Scalar<T>,
-  help: string,
-  names: Names<Flag> = {},
-) {
-  const key = path.split('.') as [section: string, key: string];
-  const flag = names.flag ?? (key.at(-1) as Flag);
-  const value = names.value ?? scalar.placeholder ?? `<${flag.split('-').at(-1)}>`;
-  return { key, flag, value, help, scalar, many: false } as const;
-}
-
-/** A row whose value is a list of names. */
-function many<const Path extends string, const Flag extends string = LastKey<Path>>(
-  path: Path,
-  help: string,
-  names?: Names<Flag>,
-) {
-  return { ...one(path, NAMES, help, names), many: true } as const;
-}
-
-const NAMES: Scalar<string> = { ...someText('a name'), placeholder: '<a,b,…>' };
-
 /** The name of a finding's folder is accepted too. */
 const SIGNATURES: Scalar<string> = {
   ...NAMES,
@@ -128,21 +96,31 @@ const SITUATION: Scalar<SituationName> = {
   parse: (text) => SITUATION_NAMES.find((name) => name === text),
 };
 
-/** Key in the file, kind of value, help. The order is that of the help text. */
+/** Key in the file, kind of value, help, and where it takes effect. The order is that of the help text. */
 export const SETTINGS = {
   runTimeUs: one(
     'run-time',
     durationOf(SHORTEST_RUN_US),
     'duration of the phase with faults, in virtual time, such as 6h',
   ),
-  nemeses: many('nemesis', 'faults to inject, see: wavetank list nemeses; none: no faults'),
-  excludedNemeses: many('exclude-nemesis', 'never use these nemeses, also not as a part of mix'),
+  nemeses: many('nemesis', 'faults to inject, see: wavetank list nemeses; none: no faults', {
+    ...FAULTS,
+    neutral: 'none',
+  }),
+  excludedNemeses: many(
+    'exclude-nemesis',
+    'never use these nemeses, also not as a part of mix',
+    FAULTS,
+  ),
   nemesisMode: one(
     'nemesis-mode',
     oneOf(NEMESIS_MODES),
     'round-robin: nemeses take turns; overlap: all run concurrently',
+    FAULTS,
   ),
-  seed: one('seed', SEED, '64-bit number; the same seed gives the same run'),
+  seed: one('seed', SEED, '64-bit number; the same seed gives the same run', {
+    application: 'from any file',
+  }),
   preset: one(
     'preset',
     oneOf(['oom', 'hot']),
@@ -153,35 +131,46 @@ export const SETTINGS = {
     'cluster.scale',
     SCALE,
     'run at 1/N scale: data, memory and quotas; N is a power of two',
+    { needsLedgerOnServers: true, neutral: '1' },
   ),
-  tidb: one('cluster.tidb', NODE_COUNT, 'number of TiDB nodes', { flag: 'tidb-replicas' }),
-  tikv: one('cluster.tikv', NODE_COUNT, 'number of TiKV stores', { flag: 'tikv-replicas' }),
-  pd: one('cluster.pd', NODE_COUNT, 'number of PD members', { flag: 'pd-replicas' }),
+  tidb: one('cluster.tidb', NODE_COUNT, 'number of TiDB nodes', {
+    ...NODES,
+    flag: 'tidb-replicas',
+  }),
+  tikv: one('cluster.tikv', NODE_COUNT, 'number of TiKV stores', {
+    ...NODES,
+    flag: 'tikv-replicas',
+  }),
+  pd: one('cluster.pd', NODE_COUNT, 'number of PD members', { ...NODES, flag: 'pd-replicas' }),
   maxReplicas: one(
     'cluster.max-replicas',
     wholeNumber(1, 7),
     'max-replicas: replicas of each region; more than 3 need as many stores',
+    { targets: BUILT },
   ),
   profile: one(
     'cluster.tidb-version',
     TIDB_VERSION,
     'TiDB version to simulate, see: wavetank list versions; with --target=local, one that TiUP has installed',
+    { targets: BUILT, isSized: true, application: 'from any file' },
   ),
   asyncCommit: one(
     'cluster.async-commit',
     SWITCH,
     'tidb_enable_async_commit: acknowledge a commit once all of its rows are prewritten',
+    { ...COMMIT, variable: 'tidb_enable_async_commit' },
   ),
   onePhaseCommit: one(
     'cluster.one-phase-commit',
     SWITCH,
     'tidb_enable_1pc: commit a single-region transaction in one phase',
+    { ...COMMIT, variable: 'tidb_enable_1pc' },
   ),
   tidbSwitches: {
     ...many(
       'cluster.tidb-switches',
       'with --target=local: global switches for transactions and DDL, such as tidb_enable_metadata_lock=off',
-      { value: '<name=on,…>' },
+      { group: 'servers', targets: STARTED, value: '<name=on,…>' },
     ),
     scalar: SWITCH_SETTING,
   },
@@ -189,67 +178,82 @@ export const SETTINGS = {
     'cluster.gc-life-time',
     BACKGROUND_DELAY,
     "tidb_gc_life_time and tidb_gc_run_interval; may be below TiDB's minimum of 10m",
+    BACKGROUND,
   ),
   splitMergeIntervalUs: one(
     'cluster.split-merge-interval',
     BACKGROUND_DELAY,
     'split-merge-interval: time after a split before PD merges a small region',
+    BACKGROUND,
   ),
   maxStoreDownTimeUs: one(
     'cluster.max-store-down-time',
     BACKGROUND_DELAY,
     "max-store-down-time: time without a heartbeat before PD replaces a store's peers",
+    BACKGROUND,
   ),
   memQuotaBytes: one(
     'memory.quota',
     BYTES,
     'tidb_mem_quota_query: memory limit of a statement, such as 16MB',
-    { flag: 'mem-quota' },
+    { group: 'memory', variable: 'tidb_mem_quota_query', needsTidb: true, flag: 'mem-quota' },
   ),
   oomAction: one(
     'memory.oom-action',
     oneOf(['cancel', 'log']),
     'tidb_mem_oom_action: cancel or log a statement that exceeds its quota',
+    { ...GLOBAL_MEMORY, variable: 'tidb_mem_oom_action' },
   ),
   rateLimitAction: one(
     'memory.rate-limit-action',
     SWITCH,
     'tidb_enable_rate_limit_action: throttle table readers before spilling or cancelling',
+    { ...GLOBAL_MEMORY, variable: 'tidb_enable_rate_limit_action' },
   ),
   executorConcurrency: one(
     'memory.executor-concurrency',
     wholeNumber(1, 256),
     'tidb_executor_concurrency: number of workers per operator',
+    { ...GLOBAL_MEMORY, variable: 'tidb_executor_concurrency' },
   ),
   tmpStorage: one(
     'memory.tmp-storage',
     SWITCH,
     'tidb_enable_tmp_storage_on_oom: let operators spill to disk',
+    { ...GLOBAL_MEMORY, variable: 'tidb_enable_tmp_storage_on_oom' },
   ),
   tmpStorageQuotaBytes: one(
     'memory.tmp-storage-quota',
     BYTES,
     'tmp-storage-quota: disk limit for all spills of a TiDB node',
+    { ...GLOBAL_MEMORY, isSized: true },
   ),
   serverMemoryLimit: one(
     'memory.server-limit',
     MEMORY_LIMIT,
     'tidb_server_memory_limit: memory limit of a TiDB node, 80% or 1GB; 0: no limit',
-    { flag: 'server-memory-limit' },
+    {
+      ...GLOBAL_MEMORY,
+      variable: 'tidb_server_memory_limit',
+      isSized: true,
+      flag: 'server-memory-limit',
+    },
   ),
   onPanic: one(
     'memory.on-panic',
     oneOf(['continue', 'finish']),
     'after a session panic: continue until the run time ends, or heal and check immediately',
-    { value: '<continue|finish>' },
+    { group: 'memory', value: '<continue|finish>' },
   ),
   knownPanic: one(
     'memory.known-panic',
     oneOf(['fail', 'expect']),
     'the quota panic of TiDB before v6.5.4 and v7.1: fail the run or the soak, or expect and count it',
-    { value: '<fail|expect>' },
+    { group: 'memory', value: '<fail|expect>' },
   ),
   bugs: many('bugs', 'seeded defects to enable, as name or name@2h, see: wavetank list bugs', {
+    targets: SIMULATED,
+    application: 'from any file',
     flag: 'bug',
   }),
   target: one(
@@ -257,36 +261,40 @@ export const SETTINGS = {
     TARGET,
     'sim; local to start a real cluster; or mysql://user@host:port, kubernetes:<namespace>/<cluster> ' +
       'or processes:<file>',
+    { group: 'servers' },
   ),
   base: one(
     'base',
     someText('a binary, a folder or a version'),
     'with --target=local: repeat each finding on this TiDB, and fail only for a regression; ' +
       'a tidb-server, its folder, or a version that TiUP has installed',
-    { value: '<build>' },
+    { group: 'servers', targets: STARTED, value: '<build>' },
   ),
   passwordFile: one(
     'password-file',
     someText('a file'),
     'file with the password of the user in --target; or set WAVETANK_PASSWORD',
+    { group: 'servers', targets: EXISTING },
   ),
   logFiles: many('log', 'tidb.log of each existing TiDB in --target, to check for panics', {
+    ...EVIDENCE,
     value: '<file,…>',
   }),
   tmpStoragePaths: many(
     'tmp-storage-path',
     'that folder of each existing TiDB, to check for leaked files',
-    { value: '<folder,…>' },
+    { ...EVIDENCE, value: '<folder,…>' },
   ),
   statusAddresses: many(
     'status-address',
     'status port of each existing TiDB, to check for hangs, leaked goroutines and untracked memory',
-    { value: '<host:port,…>' },
+    { ...EVIDENCE, value: '<host:port,…>' },
   ),
   expectedFindings: {
     ...many(
       'expected-findings',
       `failures that are shown, but do not fail a run: the signatures that a result prints, or ${KNOWN_DEFECTS}`,
+      { application: 'from any file' },
     ),
     scalar: SIGNATURES,
   },
@@ -298,77 +306,124 @@ export const SETTINGS = {
     scalar: SITUATION,
   },
   out: one('out', someText('a folder'), 'the results folder, for all runs and soaks', {
+    application: 'from any file',
     value: '<folder>',
   }),
   rows: one(
     'ledger.rows',
     TABLE_SIZE,
     'ledger: rows of the table in production, such as 50M; accounts and memory sizes are then those of production too',
+    { ...CASE, needsOneCase: true },
   ),
-  accounts: one('ledger.accounts', TABLE_SIZE, 'ledger and banks: number of accounts'),
+  accounts: one('ledger.accounts', TABLE_SIZE, 'ledger and banks: number of accounts', CASE),
   ledgerAgeUs: one(
     'ledger.age',
     durationOf(0),
     'ledger: start with the table that so much time of transfers leaves, such as 5h',
-    { flag: 'ledger-age' },
+    { ...CASE, needsOneCase: true, flag: 'ledger-age' },
   ),
-  concurrency: one('ledger.concurrency', wholeNumber(1, 10_000), 'number of concurrent clients'),
-  intervalUs: one('ledger.interval', durationOf(1), 'ledger: pause between two verifications'),
+  concurrency: one('ledger.concurrency', wholeNumber(1, 10_000), 'number of concurrent clients', {
+    ...CASE,
+    application: 'when named',
+  }),
+  intervalUs: one(
+    'ledger.interval',
+    durationOf(1),
+    'ledger: pause between two verifications',
+    CASE,
+  ),
   onCancel: one(
     'ledger.on-cancel',
     oneOf(['continue', 'fail']),
     'ledger: when a memory limit ends a verification, continue or fail the run',
-    { value: '<continue|fail>' },
+    { ...TIDB_CASE, value: '<continue|fail>' },
   ),
   transfersPerSecond: one(
     'ledger.transfers-per-second',
     RATE,
     'transactions started per second, over all clients',
+    CASE,
   ),
   thinkUs: one(
     'ledger.think-time',
     durationOf(0, THINK_MAX_US),
     'maximum pause of a client before a statement; one statement in sixteen is delayed',
+    CASE,
   ),
-  txnMode: one('ledger.txn-mode', oneOf(TXN_MODES), 'transaction mode; mixed: both at once'),
+  txnMode: one(
+    'ledger.txn-mode',
+    oneOf(TXN_MODES),
+    'transaction mode; mixed: both at once',
+    TIDB_CASE,
+  ),
   primaryKey: one(
     'ledger.primary-key',
     oneOf(PRIMARY_KEYS),
     'clustered, nonclustered, or default (the TiDB version decides)',
-    { value: '<kind>' },
+    { ...TIDB_CASE, value: '<kind>' },
   ),
   verifyFrom: one(
     'ledger.verify-from',
     oneOf(VERIFY_FROM),
     'ledger: replicas that serve verifications; stale: any replica, 5 s behind',
-    { value: '<replicas>' },
+    {
+      ...TIDB_CASE,
+      conflict: { ...WITHOUT_FOLLOWERS, values: ['follower', 'leader-and-follower'] },
+      value: '<replicas>',
+    },
   ),
   memoryMix: one(
     'ledger.memory-mix',
     MEMORY_MIX,
     'ledger: add heavy clients; weights of sort, join, merge-join, aggregate, distinct, write',
+    TIDB_CASE,
   ),
-  quotaProbe: one('ledger.quota-probe', SWITCH, 'exceed a memory quota on purpose'),
+  quotaProbe: one('ledger.quota-probe', SWITCH, 'exceed a memory quota on purpose', {
+    ...TIDB_CASE,
+    neutral: 'off',
+  }),
   serverLimitProbe: one(
     'ledger.server-limit-probe',
     SWITCH,
     'take a TiDB node to its memory limit on purpose, by filling its heap',
+    {
+      ...TIDB_CASE,
+      neutral: 'off',
+      feature: 'tidb_server_memory_limit',
+      needsDisposable: true,
+      conflict: {
+        values: ['on'],
+        with: { 'server-memory-limit': '0' },
+        reason: 'there is no limit to reach',
+      },
+    },
   ),
   search: one(
     'memory.search',
     oneOf(SEARCHES),
     'ledger and memory: full, or basic to search with plain statements only',
-    { value: '<full|basic>' },
+    {
+      ...TIDB_CASE,
+      neutral: 'basic',
+      needsDisposable: true,
+      conflict: {
+        values: ['full'],
+        with: { 'quota-probe': 'off' },
+        reason: 'the ledger searches only beside that probe',
+      },
+      value: '<full|basic>',
+    },
   ),
   scripts: many(
     'memory.scripts',
     "memory: SQL or mysqltest files, or their folders, to run under rising quotas; by default those of TiDB's checkout; none: no scripts",
-    { value: '<paths>' },
+    { ...CASE, value: '<paths>' },
   ),
   txnStyles: {
     ...many(
       'transactions.txn-styles',
       `ways to run a transaction, mixed at random: ${TXN_STYLES.join(', ')}; or all`,
+      TIDB_CASE,
     ),
     scalar: oneOf(TXN_STYLES),
   },
@@ -376,6 +431,7 @@ export const SETTINGS = {
     ...many(
       'transactions.table-features',
       `additions to the case's table: ${TABLE_FEATURES.join(', ')}; or all`,
+      TIDB_CASE,
     ),
     scalar: oneOf(TABLE_FEATURES),
   },
@@ -383,32 +439,45 @@ export const SETTINGS = {
     'transactions.isolation',
     oneOf(ISOLATION_LEVELS),
     'isolation level of transactions, in all cases but the ledger',
-    { value: '<level>' },
+    {
+      ...CASE,
+      conflict: {
+        values: ['read-committed'],
+        with: { 'txn-mode': 'optimistic' },
+        reason: 'TiDB gives that level only to pessimistic transactions',
+      },
+      value: '<level>',
+    },
   ),
   readLock: one(
     'transactions.read-lock',
     oneOf(READ_LOCKS),
     'for-update: transactions lock the rows they read before a write; none: plain SELECT',
+    CASE,
   ),
   followerRead: one(
     'transactions.follower-read',
     SWITCH,
     'followers serve the reads that take no lock, in the transaction cases',
+    { ...TIDB_CASE, neutral: 'off', conflict: { ...WITHOUT_FOLLOWERS, values: ['on'] } },
   ),
   keyCount: one(
     'transactions.key-count',
     wholeNumber(1, 10_000),
     'list-append and registers: number of keys in use at the same time',
+    CASE,
   ),
   maxTxnLength: one(
     'transactions.max-txn-length',
     wholeNumber(1, 100),
     'list-append, rw-register and generated-sql: maximum number of reads and writes per transaction',
+    CASE,
   ),
   maxWritesPerKey: one(
     'transactions.max-writes-per-key',
     wholeNumber(1, 10_000),
     'list-append and registers: writes to a key before a new key replaces it',
+    CASE,
   ),
 } as const;
 
@@ -425,6 +494,10 @@ export type SettingName = keyof Table;
 export type Settings = { readonly [K in SettingName]?: ValueOf<Table[K]> };
 
 export const SETTING_LIST = Object.entries(SETTINGS) as [SettingName, Setting<unknown>][];
+
+export function rowOf(name: SettingName): Setting<unknown> {
+  return SETTINGS[name];
+}
 
 /** The settings for which `read` has a value. It must parse each with the setting's own scalar. */
 export function settingsFrom(read: (setting: Setting<unknown>) => unknown): Settings {

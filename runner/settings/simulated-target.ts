@@ -9,7 +9,6 @@ import type { Parameter } from '../../cluster/shared/datum.ts';
 import { SIMULATED_CHANGES } from '../../nemesis/faults/fault-kinds.ts';
 import { SIMULATED_TIDB } from '../../reports/wording/target-wording.ts';
 import { simulatedStyles } from './dimensions.ts';
-import { EVIDENCE_SETTINGS } from './setting-groups.ts';
 import type { RunTarget } from './target.ts';
 import { DEFAULT_PROFILE, simulatedProfile } from './tidb-version.ts';
 
@@ -21,9 +20,6 @@ export const SIMULATION: RunTarget = {
   faults: 'internal',
   isDisposable: true,
 
-  refusedSettings: [...EVIDENCE_SETTINGS, 'base', 'tidbSwitches', 'passwordFile'],
-  savedSettings: [],
-  ownSizes: [],
   preset: 'oom',
   rowBytes: 400,
   // At this scale the default quota is 64 KiB. Under half of that, every transfer is cancelled.

@@ -17,8 +17,8 @@ import { nodesOfKind, type Topology } from '../../nemesis/faults/targets.ts';
 import type { Address, ClusterAddress } from './address.ts';
 import type { TidbSwitch } from './dimensions.ts';
 import { FILE_PREFIX, serversNamed } from './servers-target.ts';
-import { NODE_COUNTS, type TARGET_SETTINGS } from './setting-groups.ts';
-import { SETTINGS, type SettingName, type Settings } from './settings.ts';
+import { NODE_COUNTS } from './setting-groups.ts';
+import { SETTINGS, type Settings } from './settings.ts';
 import { SIMULATION } from './simulated-target.ts';
 
 export interface RunTarget {
@@ -41,11 +41,6 @@ export interface RunTarget {
   readonly isDisposable: boolean;
 
   // The settings of a run.
-  readonly refusedSettings: readonly SettingName[];
-  /** The settings that a run saves to reach it again. */
-  readonly savedSettings: readonly (typeof TARGET_SETTINGS)[number][];
-  /** It does not take these from a file that names another target. */
-  readonly ownSizes: readonly SettingName[];
   /**
    * The default, except for a ledger on Wavetank's own cluster. A scale model tests nothing unless
    * the memory quota is scaled with it, and other cases are paced only to save simulated events.

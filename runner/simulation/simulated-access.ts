@@ -14,7 +14,9 @@ import { Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
 import type { ClientReports } from '../phases/client-reports.ts';
 import { pinnedSettings } from '../phases/pinned-settings.ts';
-import { hasSetting, type RunOptions, VARIABLES } from '../settings/options.ts';
+import { hasSetting } from '../settings/fates.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { SETTINGS } from '../settings/settings.ts';
 import { SimulatedConnection, tidbNames } from './simulated-connection.ts';
 
 /** Three sessions run the statement, so a heap with room for up to two is exceeded in any phase. */
@@ -132,9 +134,9 @@ function eventsOf({ profile, memory }: RunOptions): SecondEvent[] {
 
 function fixedSettingsOf({ case: name, profile, memory }: RunOptions): Set<string> {
   const names = pinnedSettings(memory);
-  if (!hasSetting(profile, 'tmpStorage')) names.add(VARIABLES.tmpStorage);
+  if (!hasSetting(profile, 'tmpStorage')) names.add(SETTINGS.tmpStorage.variable);
   // Beside other clients, these global variables would change what they test.
   if (!capabilitiesOf(name).searchesMemory)
-    names.add(VARIABLES.tmpStorage).add(VARIABLES.memQuotaBytes);
+    names.add(SETTINGS.tmpStorage.variable).add(SETTINGS.memQuotaBytes.variable);
   return names;
 }

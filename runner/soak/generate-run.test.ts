@@ -129,7 +129,7 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, 'b03594f8cb2fea05'],
+  [ALL_CASES, 'e07a3efd141b861c'],
   ['ledger', 'b22557b700b755e9'],
   ['bank', '55239fd41d7760d4'],
 ])(

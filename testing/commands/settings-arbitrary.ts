@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { CASES, type CaseName } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { JEPSEN_NEMESES } from '../../nemesis/jepsen.ts';
-import { CASE_SETTINGS } from '../../runner/settings/case-settings.ts';
+import { CASE_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
 
 const SWITCH = ['on', 'off'];

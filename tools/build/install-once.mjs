@@ -21,6 +21,7 @@ const NOT_FOR_START = [
   '@types/ws',
   'axe-core',
   'bullmq',
+  'covertable',
   'dependency-cruiser',
   'fast-check',
   'ioredis',

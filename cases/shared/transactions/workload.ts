@@ -104,6 +104,8 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
    * as when a stock is sold out.
    */
   readonly isUserDefined?: true;
+  /** Whether a transaction reads a row and then writes it, which is what `readLock` changes. */
+  readonly readsBeforeWrites?: true;
   /** Facts about the initial rows that the checker needs. */
   hints?(options: Options): HistoryHints;
   /** Defaults of its own options, and overrides of the shared defaults. */

@@ -6,10 +6,14 @@ import { parse } from '../sql/parser/parser.ts';
 
 /** Far above the ids that PD allocates in a run, so its rows are in the last region. */
 const TABLE_ID = 2 ** 21;
-const DATABASE = 'test';
+/** A script may list or drop the tables of any database but the system's. */
+const DATABASE = 'mysql';
 
-/** Adds a probe's table at once. A DDL job would need PD, and wait for the jobs of the case. */
-export function defineProbeTable(schema: SchemaStore, profile: Profile, sql: string): void {
+/**
+ * Adds a probe's table at once, and returns its qualified name. A DDL job would need PD, and wait
+ * for the jobs of the case.
+ */
+export function defineProbeTable(schema: SchemaStore, profile: Profile, sql: string): string {
   const table = buildTable(TABLE_ID, parse(sql).statements[0] as CreateTable, {
     database: DATABASE,
     profile,
@@ -20,4 +24,5 @@ export function defineProbeTable(schema: SchemaStore, profile: Profile, sql: str
     },
   });
   schema.put(table);
+  return `${DATABASE}.${table.name}`;
 }

@@ -1,3 +1,4 @@
+import { refusalByTarget } from '../../../runner/settings/fates.ts';
 import { readExactly } from '../../../runner/settings/read-text.ts';
 import type { RunTarget } from '../../../runner/settings/target.ts';
 
@@ -15,6 +16,6 @@ export function readPassword(
 }
 
 /** A target that takes no password ignores the one in the environment. */
-export function passwordFor({ refusedSettings }: RunTarget, file: string | undefined): string {
-  return refusedSettings.includes('passwordFile') ? '' : readPassword(file);
+export function passwordFor(target: RunTarget, file: string | undefined): string {
+  return refusalByTarget(target, 'passwordFile') ? '' : readPassword(file);
 }

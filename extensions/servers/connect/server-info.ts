@@ -8,22 +8,6 @@ export const RESERVED_CONNECTIONS = 6;
 /** MySQL's default, which TiDB reports before v6.2 but does not enforce. */
 const MYSQL_MAX_CONNECTIONS = 151;
 
-/** Settings of the ledger that only TiDB supports. */
-export const TIDB_ONLY = [
-  'txnMode',
-  'txnStyles',
-  'tableFeatures',
-  'primaryKey',
-  'verifyFrom',
-  'followerRead',
-  'memoryMix',
-  'quotaProbe',
-  'serverLimitProbe',
-  'search',
-  'memQuotaBytes',
-  'onCancel',
-] as const;
-
 export interface ServerVersion {
   readonly product: ServerProduct;
   /** `TiDB v8.5.0`, `MariaDB 10.11.6`. */

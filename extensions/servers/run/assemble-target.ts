@@ -9,9 +9,9 @@ import type { Observer, PhasesInput } from '../../../runner/phases/input-and-res
 import { panicPolicyOf } from '../../../runner/phases/panic-policy.ts';
 import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import { changesSchema, rejectMissingStyles } from '../../../runner/settings/dimensions.ts';
+import { isNeutral, rejectMissingFeatures } from '../../../runner/settings/fates.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
-import { EVIDENCE_SETTINGS } from '../../../runner/settings/setting-groups.ts';
-import { SETTINGS, type Settings } from '../../../runner/settings/settings.ts';
+import { SETTING_LIST, type Settings } from '../../../runner/settings/settings.ts';
 import { absentDefects, defectsToAvoid } from '../../../runner/settings/target.ts';
 import { scriptsOfRun } from '../change/scripts-of-run.ts';
 import {
@@ -19,7 +19,6 @@ import {
   RESERVED_CONNECTIONS,
   releaseOf,
   type ServerVersion,
-  TIDB_ONLY,
 } from '../connect/server-info.ts';
 import { type CarriedPlan, carryOver } from '../fault/carry-over.ts';
 import { foreseenOf } from '../fault/fault-shortfalls.ts';
@@ -214,10 +213,13 @@ export function tooFewConnections(free: number, wanted: number): UsageError {
   );
 }
 
-export function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
-  const setting = [...TIDB_ONLY, ...EVIDENCE_SETTINGS].find(
-    (each) => (overrides[each] ?? 'off') !== 'off',
-  );
-  if (product === 'TiDB' || setting === undefined) return;
-  throw new UsageError(`--${SETTINGS[setting].flag} needs TiDB, but the server is ${name}`);
+export function assertSupported(settings: Settings, version: ServerVersion): void {
+  if (version.product === 'TiDB') {
+    rejectMissingFeatures(settings, releaseOf(version), version.name);
+    return;
+  }
+  for (const [name, { flag, needsTidb }] of SETTING_LIST) {
+    if (needsTidb && settings[name] !== undefined && !isNeutral(name, settings[name]))
+      throw new UsageError(`--${flag} needs TiDB, but the server is ${version.name}`);
+  }
 }

@@ -1,17 +1,16 @@
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { supportedBy, without } from '../../../runner/settings/fates.ts';
 import { type RunOptions, resolveOptions } from '../../../runner/settings/options.ts';
+import { MEMORY_SETTINGS } from '../../../runner/settings/setting-groups.ts';
 import {
-  CLUSTER_SETTINGS,
-  COMMIT_SETTINGS,
-  MEMORY_SETTINGS,
-} from '../../../runner/settings/setting-groups.ts';
-import type { SettingName, Settings } from '../../../runner/settings/settings.ts';
+  SETTING_LIST,
+  type SettingName,
+  type Settings,
+} from '../../../runner/settings/settings.ts';
 import { targetOf } from '../../../runner/settings/target.ts';
 import { withDimensions } from '../../../runner/soak/generate/dimensions.ts';
 import { withPins } from '../../../runner/soak/generate/draws.ts';
 import type { Swarm } from '../../../runner/soak/swarm.ts';
-import { TIDB_ONLY } from '../connect/server-info.ts';
 import { nemesisProblem } from '../nemesis-support.ts';
 import { realTarget, withNodesOf } from '../real-target.ts';
 import { generateLocal } from './local-cluster.ts';
@@ -26,10 +25,16 @@ const SIMULATED: readonly SettingName[] = [
   'readLock',
   ...MEMORY_SETTINGS,
   // A plan names the nodes, and real servers have limits and a version of their own.
-  ...CLUSTER_SETTINGS.filter((name) => !COMMIT_SETTINGS.some((each) => each === name)),
+  ...SETTING_LIST.flatMap(([name, { targets, group }]) =>
+    targets?.kinds.includes('address') === false && group !== 'commit' && group !== 'faults'
+      ? name
+      : [],
+  ),
   // The server's own version decides.
   'quotaProbe',
 ];
+
+const TIDB_ONLY = SETTING_LIST.flatMap(([name, { needsTidb }]) => (needsTidb ? name : []));
 
 /** The options of a seed on real servers: its generated settings, minus the unsupported ones. */
 export function onTarget(

@@ -3,7 +3,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
 import { logUniform } from '../../../nemesis/plan/round.ts';
-import { hasSetting } from '../../settings/options.ts';
+import { hasSetting } from '../../settings/fates.ts';
 import type { SettingName, Settings } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
 import { MEBIBYTE, pick } from '../swarm.ts';

@@ -1,6 +1,5 @@
 import {
   atLeast,
-  dependsOnRelease,
   firstReleaseWith,
   hasFeature,
   isSameReleaseLine,
@@ -12,8 +11,8 @@ import { capabilitiesOf } from '../../../../cases/index.ts';
 import { type Topology, topologyOf } from '../../../../nemesis/faults/targets.ts';
 import { DEFAULTS } from '../../../../runner/settings/defaults.ts';
 import { parseSwitches } from '../../../../runner/settings/dimensions.ts';
+import { rejectMissingFeatures } from '../../../../runner/settings/fates.ts';
 import type { ServerOptions } from '../../../../runner/settings/options.ts';
-import { VARIABLES } from '../../../../runner/settings/options.ts';
 import { BYTES } from '../../../../runner/settings/scalar.ts';
 import { NODE_COUNTS } from '../../../../runner/settings/setting-groups.ts';
 import { SETTINGS } from '../../../../runner/settings/settings.ts';
@@ -136,13 +135,7 @@ function rejectMissingVariables(
       `--tidb-switches: TiDB ${version} has no ${name}: leave it out, or use ${firstReleaseWith(name)} or later`,
     );
   }
-  for (const [name, variable] of Object.entries(VARIABLES)) {
-    if (!(name in memory) || !dependsOnRelease(variable) || hasFeature(version, variable)) continue;
-    const { flag } = SETTINGS[name as keyof typeof VARIABLES];
-    throw new UsageError(
-      `--${flag}: TiDB ${version} has no ${variable}: leave out this flag, or use ${firstReleaseWith(variable)} or later`,
-    );
-  }
+  rejectMissingFeatures(memory, version, `TiDB ${version}`);
 }
 
 function describe({ path, version }: ServerBinary): string {

@@ -1,0 +1,22 @@
+/** Finds the settings that another setting keeps from acting. The table declares these pairs. */
+
+import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
+
+/**
+ * The named settings that cannot act, each with a sentence that has the reason and the remedy.
+ *
+ * @param all the named settings together with the defaults
+ */
+export function conflictsAmong(named: Settings, all: Settings): Map<SettingName, string> {
+  const isSet = ([flag, value]: [string, unknown]): boolean =>
+    SETTING_LIST.some(([name, row]) => row.flag === flag && String(all[name]) === String(value));
+  const found = new Map<SettingName, string>();
+  for (const [name, { flag, conflict }] of SETTING_LIST) {
+    if (!conflict?.values.includes(String(named[name]))) continue;
+    const other = Object.entries(conflict.with).find(isSet);
+    if (other === undefined) continue;
+    const pair = `--${flag}=${named[name]} cannot act with --${other.join('=')}`;
+    found.set(name, `${pair}, because ${conflict.reason}: change one of them`);
+  }
+  return found;
+}
