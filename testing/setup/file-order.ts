@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** System tests that take about a minute or more. */
 const LONG =
-  /\/(?:guides|installed|run-ends|shrink|library|sampler|unfinished-runs|setting-fates\.property)\.system\.test/;
+  /\/(?:guides|printed|pairs|installed|run-ends|shrink|library|sampler|unfinished-runs|setting-fates\.property)\.system\.test/;
 /** Those that wait for servers and timeouts more than they compute. */
 const WAITING =
   /\/(?:real-servers|existing-servers|open-world|preflight|kubernetes|soak|soak-(?:target|ends|queue|command)|quota-contract)\.system\.test/;

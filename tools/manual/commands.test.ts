@@ -12,21 +12,15 @@ import { readPlan } from '../../runner/settings/plan-file.ts';
 import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { wavetankVersion } from '../../runner/store/version.ts';
 import { FLAG_PARSERS } from '../../testing/advice/flag-parsers.ts';
-import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { wholeProgram } from '../../testing/commands/whole-program.ts';
 import { repositoryText } from '../../testing/conventions/repository.ts';
 import { membersOf } from './declarations.ts';
 import { pages } from './pages.ts';
+import { shellLines } from './shell-lines.ts';
 
-/** Commands that end at once are really run, in the order of their page. */
-const QUICK = /^npx wavetank (plan|list|export)\b/;
 const HELP = /^npx wavetank .*--help/;
 /** Programs of others, with which a reader copies a file, reaches a server or starts one. */
 const OTHERS = ['cp', 'mysql', 'redis-server', 'kubectl', 'tiup'];
-
-/** Blocks of code without a language hold commands. `guides/` runs those of `console` blocks. */
-const BLOCK = /^ *```(\w*)\n(.*?)^ *```$/gms;
-const WORD = /'[^']*'|"[^"]*"|[^\s'"]+/g;
 
 const LINES = pages().flatMap(({ name, text }) =>
   shellLines(text).map((line) => ({ page: name, ...line })),
@@ -72,17 +66,6 @@ describe('commands in the manual', () => {
     if (process.platform === 'win32' && text.includes('--target local')) return;
     if (command === 'run')
       expect((await resolve(String(subject), settings)).options.seed).not.toBe('');
-  });
-
-  test('that end at once are run', async () => {
-    const quick = LINES.filter(({ text }) => QUICK.test(text) || HELP.test(text));
-    for (const { text, words } of quick) {
-      const end = words.indexOf('>');
-      const args = words.slice(2, end < 0 ? undefined : end);
-      const { exitCode, stdout, stderr } = await wavetankIn(folder, ...args);
-      expect([text, exitCode, stderr]).toEqual([text, 0, '']);
-      if (end >= 0) writeFileSync(join(folder, words[end + 1] ?? ''), stdout);
-    }
   });
 
   test('name examples where an installed copy has them', () => {
@@ -141,23 +124,4 @@ describe('configuration in the manual', () => {
 
 function inClone(word: string): string {
   return word.replace('node_modules/wavetank/', '');
-}
-
-interface ShellLine {
-  /** Without comment and environment variable. */
-  readonly text: string;
-  readonly words: readonly string[];
-}
-
-/** The commands of a page, in order. */
-function shellLines(page: string): ShellLine[] {
-  return [...page.matchAll(BLOCK)]
-    .flatMap(([, language, lines = '']) => (language === '' ? lines.split('\n') : []))
-    .map((line) => line.replace(/(^|\s)#.*$/, '').trim())
-    .map((line) => line.replace(/^[A-Z_]+=\S* /, ''))
-    .filter((line) => line !== '')
-    .map((text) => ({
-      text,
-      words: [...text.matchAll(WORD)].map(([word]) => word.replace(/^(['"])(.*)\1$/, '$2')),
-    }));
 }

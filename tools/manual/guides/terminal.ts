@@ -69,6 +69,7 @@ export class Terminal {
         NO_COLOR: '1',
         BROWSER: 'none',
         BUILD_NUMBER: '0',
+        WAVETANK_TEST_SEED: '1',
         npm_config_offline: 'true',
       },
       stdin: 'ignore',
