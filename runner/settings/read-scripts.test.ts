@@ -45,6 +45,11 @@ test.each([
   expect(fatesIn(folder)).toEqual(Object.fromEntries(names.map((name) => [basename(name), fate])));
 });
 
+test('a folder of results is named, and does not spoil the next run', () => {
+  const folder = folderWith({ 'store/wavetank-files.txt': '', 'store/index.html': '<p>' });
+  expect(fatesIn(folder)).toEqual({ store: 'named' });
+});
+
 test('symbolic links are followed, but not in a circle, and a broken one is missing', () => {
   const folder = folderWith({});
   const other = temporaryFolder();

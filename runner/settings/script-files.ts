@@ -1,11 +1,12 @@
 /** Decides for each file that `--scripts` names whether it is read, or why it is not. */
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
+import { FILE_LIST } from '../../base/file-list-name.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { dumpedTableOf } from '../../cases/memory/scripts/dumped-csv.ts';
 import { type SkippedFile, withoutGzip } from '../../cases/memory/scripts/source-file.ts';
-import { whyUnread } from './read-text.ts';
+import { isThere, whyUnread } from './read-text.ts';
 
 export const MAX_FILES = 10_000;
 
@@ -66,6 +67,7 @@ function addFolder(found: FoundFiles, folder: string, visited: Set<string>): voi
     const hasNoData = WITHOUT_DATA.some((pattern) => pattern.test(`/${basename(folder)}/${name}`));
     if (stats?.isDirectory() && name !== '.git') {
       if (visited.has(realpathSync(path))) skip('its files are read under another path', false);
+      else if (isThere(join(path, FILE_LIST))) skip("it holds Wavetank's results", false);
       else addFolder(found, path, visited);
     } else if (hasNoData && (!isReadable(name) || name.startsWith('._')))
       skip('it is not a script', false);

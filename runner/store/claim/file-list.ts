@@ -5,11 +5,11 @@
  */
 import { appendFileSync, lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FILE_LIST } from '../../../base/file-list-name.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
 import { StoreError } from '../store-error.ts';
 
-/** The file is not hidden, because CI servers leave hidden files out of an artifact. */
-export const FILE_LIST = 'wavetank-files.txt';
+export { FILE_LIST };
 
 export const NOT_OURS = 'Wavetank did not make it: move it, or name another folder';
 
