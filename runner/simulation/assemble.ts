@@ -38,14 +38,8 @@ export function assemble(
   drain: () => Promise<void>,
   kind?: CaseKind,
 ): PhasesInput & { readonly cluster: LoadableCluster } {
+  assertSimulated(options);
   const target = targetOf(options);
-  if (!target.isSimulated) {
-    throw new UsageError(
-      `the run used real servers (${options.target}): ` +
-        'only a run of the simulated cluster can be repeated',
-    );
-  }
-  if (options.plan !== undefined) rejectUnsimulated(options.plan);
   const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs, runTimeUs, commit } = options;
   const memory = scaledMemory(options);
   const { tmpStorageQuotaBytes: tmpStorageQuota } = memory;
@@ -103,6 +97,16 @@ export function assemble(
     random,
     observer,
   };
+}
+
+function assertSimulated(options: RunOptions): void {
+  if (!targetOf(options).isSimulated) {
+    throw new UsageError(
+      `the run used real servers (${options.target}): ` +
+        'only a run of the simulated cluster can be repeated',
+    );
+  }
+  if (options.plan !== undefined) rejectUnsimulated(options.plan);
 }
 
 function schemaAccess(cluster: LoadableCluster): SchemaAccess {
