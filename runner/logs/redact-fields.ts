@@ -23,29 +23,46 @@ interface Fields {
   readonly isExpected?: boolean;
 }
 
+type Redact = (text: string, name: string) => string;
+
 export function redactFields<T>(value: T): T {
-  return redacted(value, '') as T;
+  const keys = [...new Set(keysIn(value, ''))];
+  const redact: Redact = (text, name) =>
+    BY_NAME.get(name)?.(text) ?? keys.reduce(withoutKey, redactQuotedEntry(text));
+  return redacted(value, '', redact) as T;
 }
 
-function redacted(value: unknown, name: string): unknown {
-  if (typeof value === 'string') return (BY_NAME.get(name) ?? redactQuotedEntry)(value);
+/** The violation of an invariant lists the keys that its sentences name, such as `orders(7)`. */
+function keysIn(value: unknown, name: string): string[] {
+  if (typeof value === 'string') return name === 'key' || name === 'keys' ? [value] : [];
+  if (typeof value !== 'object' || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap((item) => keysIn(item, name));
+  return Object.entries(value).flatMap(([key, field]) => keysIn(field, key));
+}
+
+function withoutKey(text: string, key: string): string {
+  return text.replaceAll(key, () => key.replace(/\(.*\)$/s, '(?)'));
+}
+
+function redacted(value: unknown, name: string, redact: Redact): unknown {
+  if (typeof value === 'string') return redact(value, name);
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => redacted(item, name));
+  if (Array.isArray(value)) return value.map((item) => redacted(item, name, redact));
   const { scenario, plan, ...rest } = value as Fields;
-  if (scenario?.setup === undefined) return redactedObject(value);
+  if (scenario?.setup === undefined) return redactedObject(value, redact);
   // Only a finding that fails the result keeps its script, and the plan of that script.
   const script =
     rest.isExpected === false
       ? { scenario, ...(plan && { plan }) }
       : { scenario: { ...withStatements(scenario, redactSql), lacksRows: true } };
-  return { ...redactedObject(rest), ...script };
+  return { ...redactedObject(rest, redact), ...script };
 }
 
-function redactedObject(fields: Fields): object {
+function redactedObject(fields: Fields, redact: Redact): object {
   // The event of a statement in a sequence diagram has that statement as its text.
   const nameOf = (key: string): string =>
     key === 'text' && fields.kind === 'statement' ? 'sql' : key;
   return Object.fromEntries(
-    Object.entries(fields).map(([key, field]) => [key, redacted(field, nameOf(key))]),
+    Object.entries(fields).map(([key, field]) => [key, redacted(field, nameOf(key), redact)]),
   );
 }

@@ -37,8 +37,11 @@ function traceCommands(
 }
 
 /** Without a trace, only the findings can be replayed. */
-function findingCommands({ paths, result }: ReportInput): NextCommand[] {
-  if (!result.contract?.findings.some(isRepeatable)) return [];
+function findingCommands({ options, paths, result }: ReportInput): NextCommand[] {
+  const { findings = [] } = result.contract ?? {};
+  // The script of an expected finding is saved without the values of a user's scripts.
+  const whole = options.scriptFiles ? findings.filter(({ isExpected }) => !isExpected) : findings;
+  if (!whole.some(isRepeatable)) return [];
   const { folder } = paths;
   return [
     step('Repeat the findings', formatCommand('replay', [folder])),

@@ -9,6 +9,7 @@ import { readStoredReport } from '../../../runner/report/stored-report.ts';
 import type { SoakReport } from '../../../runner/soak/summary/soak-report.ts';
 import { rowsOfSoak } from '../../../runner/soak/summary/soak-rows.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
+import { filesMatching } from '../../../testing/commands/saved-text.ts';
 import { LocalMachine } from '../testing/local-machine.ts';
 
 const DEFECT = 'export MOCK_DEFECTS=mem.quotaDropsConnection';
@@ -72,12 +73,27 @@ insert into t values (1), (2);`;
   const { contract } = await machine.run(...SEARCH, ...flags).report();
   expect(contract?.findings.find(({ name }) => name === FINDING)).toMatchObject({
     label: { name: 'regression' },
-    sql: 'insert into t values (1), (2)',
+    sql: 'insert into t values (?)',
     scenario: {
+      sql: 'insert into t values (1), (2)',
       isScript: true,
       setup: expect.not.arrayContaining(['create table other (a int)']),
     },
   });
+});
+
+test("an inherited finding of a script leaves no value in the result or the servers' logs", async () => {
+  const { machine, wavetank } = machineWith('export MOCK_DROPS_AT=1', 'export MOCK_DROPS_AT=1');
+  const script = `CREATE TABLE t (a INT PRIMARY KEY, b TEXT); INSERT INTO t VALUES (1, 'Tulip');
+    UPDATE t SET a = b; SELECT a FROM t WHERE b <> 'Tulip' ORDER BY b;`;
+  writeFileSync(join(machine.folder, 'own.sql'), script);
+  const flags = ['--target=local', '--scripts=own.sql', '--base=bin/base', '--seed=1'];
+  const { stdout, stderr } = await wavetank('run', ...SEARCH, ...flags);
+  expect(stdout, stderr).toContain('1 finding is inherited');
+  expect(stdout + stderr).not.toContain('Tulip');
+  const store = join(machine.folder, 'store');
+  expect(filesMatching(store, /Tulip/)).toEqual([]);
+  expect(filesMatching(store, /sql="UPDATE t SET a = b"/).join()).toContain('.log');
 });
 
 test('a defect of both is inherited, and a soak keeps its bug report', async () => {
