@@ -12,9 +12,9 @@ const { folder, stops, server, quota, sweep } = quotaCommand();
 
 test('each target has a column, and v5.5.0-nightly is invalid for its panic', async () => {
   const targets = [(await server([], 'v5.5.0-nightly')).target, (await server()).target];
-  const sql = `${SORT} /* </script><b> */ LIMIT 100000`;
+  const query = 'SELECT device AS `</script><b>` FROM visit ORDER BY device LIMIT';
   const { exitCode, stdout, stderr } = await quota(
-    sql,
+    `${query} 100000`,
     ...targets,
     '--yes',
     '--no-remedies',
@@ -30,7 +30,7 @@ test('each target has a column, and v5.5.0-nightly is invalid for its panic', as
     expect(await page.locator('#verdict').textContent()).toContain('invalid');
     expect(await page.locator('figure svg').count()).toBe(2);
     await openTab(page, 'Query');
-    expect(await page.locator('#query pre').textContent()).toBe(sql);
+    expect(await page.locator('#query pre').textContent()).toBe(`${query} ?`);
   });
 });
 

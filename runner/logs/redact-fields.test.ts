@@ -16,5 +16,8 @@ test('only a new finding keeps the values of its script and its plan', () => {
   expect(redactFields(finding)).toEqual({ ...finding, sql: 'SELECT ?' });
   const others = redactFields([record, { ...record, isExpected: true }]);
   expect(JSON.stringify(others)).not.toMatch(/Tulip|4111/);
-  expect(others).toMatchObject([{ scenario: { lacksRows: true } }, { scenario: { lacksRows: true } }]);
+  expect(others).toMatchObject([
+    { scenario: { lacksRows: true } },
+    { scenario: { lacksRows: true } },
+  ]);
 });

@@ -83,7 +83,13 @@ insert into t values (1), (2);`;
 });
 
 test("an inherited finding of a script leaves no value in the result or the servers' logs", async () => {
-  const { machine, wavetank } = machineWith('export MOCK_DROPS_AT=1', 'export MOCK_DROPS_AT=1');
+  const defect = 'export MOCK_DROPS_AT=1';
+  // The mock logs no statements itself.
+  const entry = `[2025/01/02 03:04:05.678 +00:00] [INFO] [conn.go:1] [failed] [sql=\\"DO 'Tulip'\\"]`;
+  const { machine, wavetank } = machineWith(
+    `${defect}\ncase "$*" in *-P*) echo "${entry}";; esac`,
+    defect,
+  );
   const script = `CREATE TABLE t (a INT PRIMARY KEY, b TEXT); INSERT INTO t VALUES (1, 'Tulip');
     UPDATE t SET a = b; SELECT a FROM t WHERE b <> 'Tulip' ORDER BY b;`;
   writeFileSync(join(machine.folder, 'own.sql'), script);
@@ -93,7 +99,7 @@ test("an inherited finding of a script leaves no value in the result or the serv
   expect(stdout + stderr).not.toContain('Tulip');
   const store = join(machine.folder, 'store');
   expect(filesMatching(store, /Tulip/)).toEqual([]);
-  expect(filesMatching(store, /sql="UPDATE t SET a = b"/).join()).toContain('.log');
+  expect(filesMatching(store, /sql="DO \?"/).join()).toContain('.log');
 });
 
 test('a defect of both is inherited, and a soak keeps its bug report', async () => {
