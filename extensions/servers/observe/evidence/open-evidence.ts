@@ -19,7 +19,7 @@ import {
 import type { LogPositions } from '../../logs/log-positions.ts';
 import { LogWatch } from '../../logs/log-watch.ts';
 import type { OwnServer } from '../../start/servers.ts';
-import type { EvidenceSources } from './server-monitor.ts';
+import type { EvidenceSources } from './evidence-sources.ts';
 import { SpillWatch } from './spill-watch.ts';
 import { StatusPort } from './status-port.ts';
 

@@ -11,9 +11,10 @@ import { judge } from '../../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../../checker/contract/signature.ts';
 import { ServerLog } from '../../logs/server-log.ts';
 import { logOf } from '../../testing/sample-logs.ts';
+import type { EvidenceSources } from './evidence-sources.ts';
 import { statementGoroutines } from './goroutines.ts';
 import { peakHeld } from './heap-profile.ts';
-import { type EvidenceSources, type Logged, ServerMonitor } from './server-monitor.ts';
+import { type Logged, ServerMonitor } from './server-monitor.ts';
 import { SpillWatch } from './spill-watch.ts';
 
 const recorded = (name: string): string =>

@@ -4,45 +4,16 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../../base/cached.ts';
-import { formatFlags } from '../../../../base/format-command.ts';
-import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
+import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
-import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
+import { topFrame } from '../../../../checker/contract/go-stack.ts';
 import type { LoggedSpill } from '../../logs/log-events.ts';
-import type { LogWatch } from '../../logs/log-watch.ts';
 import type { ServerLog } from '../../logs/server-log.ts';
+import { describeSources, type EvidenceSources } from './evidence-sources.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
-import { parseHeapProfile, peakHeld } from './heap-profile.ts';
-import type { SpillWatch } from './spill-watch.ts';
-import type { StatusPort } from './status-port.ts';
-
-/** The places where a server shows what its statements did. */
-export interface EvidenceSources {
-  readonly log: ServerLog | undefined;
-  /** Present only for a log that the user has named. */
-  readonly watch?: LogWatch | undefined;
-  readonly spills: SpillWatch | undefined;
-  readonly status: Pick<StatusPort, 'goroutines' | 'heap' | 'address'> | undefined;
-  /** The server's own name for its temporary storage. */
-  readonly tmpStoragePath: string | undefined;
-  /** Whether a statement of somebody else may have files there. */
-  othersMayBeSpilling(): Promise<boolean>;
-}
-
-/** How long a leak or a hang must last before it counts, in ms. */
-export interface Patience {
-  /** Longer than the 3 s after which a waiting reader looks for a kill signal. */
-  readonly firstMs: number;
-  /** The shorter wait at a code location that has already outlasted `firstMs`. */
-  readonly againMs: number;
-  /** The wait for statements that are still running. */
-  readonly busyMs: number;
-}
-
-const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
-
-const MAX_PROFILES = 30;
-const SPINNING_DUMPS = 4;
+import { blockedStacks, type Dumps, spinningStack } from './hangs.ts';
+import { PATIENCE, type Patience } from './patience.ts';
+import { sampleHeap } from './sample-heap.ts';
 
 /** The files of a row container have other names. Source: TiDB `util/chunk/chunk_in_disk.go`. */
 const CHUNK_FILE = /^defaultChunkDataInDiskByChunksPath/;
@@ -67,7 +38,7 @@ const OLD = Symbol('old');
 /**
  * Watches one TiDB server from outside, and attributes what it sees to executions of type `Origin`.
  */
-export class ServerMonitor<Origin> {
+export class ServerMonitor<Origin> implements Dumps {
   /** The logs of all SQL servers that a command or Kubernetes delivers. A log file overrides them. */
   lateLogs: readonly ServerLog[] = [];
   /** Finds the writer of a file. With concurrent statements, that need not be the next one to end. */
@@ -85,7 +56,7 @@ export class ServerMonitor<Origin> {
   /** @param confirmed the places at which a leak or a hang has outlasted the full patience */
   constructor(
     private evidence: EvidenceSources,
-    private readonly patience: Patience = PATIENCE,
+    readonly patience: Patience = PATIENCE,
     private readonly confirmed: Set<string> = new Set(),
   ) {}
 
@@ -216,119 +187,21 @@ export class ServerMonitor<Origin> {
     return new Map([...byOrigin].map(([origin, left]) => [origin, leakOf(left)]));
   }
 
-  /**
-   * The stacks of the running statement, if successive dumps show all its goroutines blocked in the
-   * same places. Undefined as soon as a goroutine can run.
-   *
-   * @param wasKilled a place that blocks a statement until its KILL need not block it afterwards
-   */
-  async blockedStacks(wasKilled: boolean): Promise<string[] | undefined> {
-    const kind = wasKilled ? 'hang' : 'stall';
-    let stuck = await this.newGoroutines();
-    const fromMs = performance.now();
-    let lookedMs = fromMs;
-    for (let dumps = 1; ; dumps++) {
-      const blocked = stuck.filter(({ isBlocked }) => isBlocked);
-      const isMoving = stuck.some(({ role, isBlocked }) => role === 'worker' && !isBlocked);
-      if (isMoving || !blocked.some(({ role }) => role === 'connection')) return undefined;
-      const places = blocked.map(({ stack }) => `${kind} ${topFrame(stack)}`);
-      const waitMs = this.patienceWith(places);
-      if (dumps >= 3 && lookedMs - fromMs >= waitMs) {
-        this.confirm(places);
-        return distinctStacks(blocked);
-      }
-      await sleep(Math.min(waitMs, dumps * this.patience.againMs) / 3);
-      const stacks = new Map(blocked.map(({ id, stack }) => [id, stack]));
-      lookedMs = performance.now();
-      stuck = (await this.newGoroutines()).filter(
-        ({ id, parent = '' }) => stacks.has(id) || stacks.has(parent),
-      );
-      if (stuck.some(({ id, stack }) => stacks.get(id) !== stack)) return undefined;
-    }
+  blockedStacks(wasKilled: boolean): Promise<string[] | undefined> {
+    return blockedStacks(this, wasKilled);
   }
 
-  /** The stack of an operator in which one goroutine runs in successive dumps. */
-  async spinningStack(): Promise<string | undefined> {
-    const running = async () =>
-      (await this.newGoroutines())
-        .filter(({ stack }) => /^goroutine \[runn(?:ing|able)]/.test(stack))
-        .map(({ id, stack }) => ({ id, stack: fromOperator(stack) }))
-        .filter(({ stack }) => stack !== '');
-    let spinning = await running();
-    for (let dumps = 1; dumps < SPINNING_DUMPS && spinning.length > 0; dumps++) {
-      await sleep(this.patience.firstMs / SPINNING_DUMPS);
-      const frames = new Map((await running()).map(({ id, stack }) => [id, topFrame(stack)]));
-      spinning = spinning.filter(({ id, stack }) => frames.get(id) === topFrame(stack));
-    }
-    return spinning[0]?.stack;
+  spinningStack(): Promise<string | undefined> {
+    return spinningStack(this);
   }
 
-  /**
-   * Profiles the heap from now on. The returned function stops profiling, and gives the peak.
-   */
-  async profileHeap(): Promise<() => Promise<LiveMemory | undefined>> {
-    const { status } = this.evidence;
-    const profiles = [await status?.heap()];
-    let isOver = status === undefined;
-    const sample = async (): Promise<LiveMemory | undefined> => {
-      // Each profile costs the server a garbage collection, so the intervals grow.
-      for (let pauseMs = 5; !isOver && profiles.length < MAX_PROFILES; pauseMs *= 1.5) {
-        await sleep(Math.min(pauseMs, this.patience.firstMs));
-        const [profile, goroutines] = await Promise.all([status?.heap(), this.newGoroutines()]);
-        // A profile does not tell whose memory it is.
-        if (goroutines.filter(({ role }) => role === 'connection').length <= 1)
-          profiles.push(profile);
-      }
-      const isComplete = profiles.length > 2 && profiles.every((profile) => profile !== undefined);
-      return isComplete
-        ? peakHeld(profiles.map((profile) => parseHeapProfile(profile as Buffer)))
-        : undefined;
-    };
-    const sampled = sample();
-    return () => {
-      isOver = true;
-      return sampled;
-    };
+  profileHeap(): Promise<() => Promise<LiveMemory | undefined>> {
+    return sampleHeap(this.evidence.status, this);
   }
 
-  /** @param hasSpilled whether a statement is known to have written a temporary file */
   sources(hasSpilled: boolean): Sources {
-    const { log, watch, status } = this.evidence;
-    const ofLog = watch && !log?.gap ? watch.source : log && sourceOf(log.gap);
-    const silence = this.hasDump ? undefined : `${status?.address} gave no goroutine dump`;
-    return {
-      log: ofLog ?? { state: 'not given', remark: this.whyNoLog() },
-      tmpStorage: this.tmpStorageSource(hasSpilled),
-      statusPort: status
-        ? sourceOf(silence ?? this.caveats.statusPort)
-        : {
-            state: 'not given',
-            remark: "add --status-address with the host and port of the server's status port",
-          },
-    };
-  }
-
-  private whyNoLog(): string {
-    if (this.lateLogs.length === 0) return "add --log with the server's tidb.log";
-    const nodes = this.lateLogs.map(({ node }) => node).join(', ');
-    return `the output of ${nodes} contained no entry of TiDB's log during the run`;
-  }
-
-  private tmpStorageSource(hasSpilled: boolean): EvidenceSource {
-    const { spills, tmpStoragePath } = this.evidence;
-    if (spills === undefined) {
-      const flag = tmpStoragePath
-        ? formatFlags({ 'tmp-storage-path': tmpStoragePath })
-        : '--tmp-storage-path';
-      return { state: 'not given', remark: `run this on the server's machine, with ${flag}` };
-    }
-    if (spills.gap !== undefined) return sourceOf(spills.gap);
-    if (spills.belongsTo(tmpStoragePath)) return sourceOf(this.caveats.tmpStorage);
-    if (!hasSpilled)
-      return { state: 'not given', remark: 'no execution was seen to write a temporary file' };
-    return sourceOf(
-      `no spill changed ${spills.folder}: is it the tmp-storage-path of this server?`,
-    );
+    const { lateLogs, caveats, hasDump } = this;
+    return describeSources(this.evidence, { lateLogs, caveats, hasDump, hasSpilled });
   }
 
   /** The files and workers that stay, once nothing is running that could remove them. */
@@ -374,12 +247,12 @@ export class ServerMonitor<Origin> {
   }
 
   /** Without dumps, only time shows that no worker is still removing its files. */
-  private patienceWith(places: readonly string[]): number {
+  patienceWith(places: readonly string[]): number {
     const isKnown = this.hasDump && places.every((place) => this.confirmed.has(place));
     return isKnown ? this.patience.againMs : this.patience.firstMs;
   }
 
-  private confirm(places: readonly string[]): void {
+  confirm(places: readonly string[]): void {
     for (const place of places) this.confirmed.add(place);
   }
 
@@ -393,7 +266,7 @@ export class ServerMonitor<Origin> {
     return goroutines;
   }
 
-  private async newGoroutines(): Promise<Goroutine[]> {
+  async newGoroutines(): Promise<Goroutine[]> {
     return ((await this.dump()) ?? []).filter(
       ({ id, role }) => role !== 'internal' && this.origins.get(id) !== OLD,
     );
@@ -422,8 +295,4 @@ export class ServerMonitor<Origin> {
 
 function kindOfFile(name: string): string {
   return name.replace(/[-\d]+$/, '');
-}
-
-function sourceOf(caveat: string | undefined): EvidenceSource {
-  return caveat === undefined ? { state: 'examined' } : { state: 'doubtful', remark: caveat };
 }
