@@ -15,7 +15,7 @@ export function wavetankVersion(): string {
  * Incremented by each release in which the same options give a different trace. Runs saved
  * without a trace version have version 1.
  */
-export const TRACE_VERSION = 12;
+export const TRACE_VERSION = 13;
 
 /** The versions of this process, which are saved with each run. */
 export function versions(): Versions {
