@@ -47,6 +47,12 @@ function workers(perCore: number): { maxWorkers?: number } {
   return HAS_WORKERS_FLAG ? {} : { maxWorkers: Math.ceil(availableParallelism() * perCore) };
 }
 
+/** A poll gives up before its test does, so that the failure says what the test waited for. */
+function timeLimits(minutes: number) {
+  const testTimeout = minutes * 60_000;
+  return { testTimeout, hookTimeout: testTimeout, expect: { poll: { timeout: testTimeout / 2 } } };
+}
+
 const PROJECTS = [
   // One project, and no spare worker: each process has to load and optimize the simulator again.
   {
@@ -56,6 +62,7 @@ const PROJECTS = [
     include: ['**/*.test.ts'],
     exclude: [SYSTEM],
     globalSetup: BUILD,
+    ...timeLimits(2),
   },
   {
     ...SHARED_PROCESS,
@@ -65,10 +72,19 @@ const PROJECTS = [
     name: 'system',
     include: [SYSTEM],
     globalSetup: [BUILD, 'testing/setup/tarball.ts'],
+    ...timeLimits(15),
     // No test of the first tier can be skipped.
     runner: 'testing/setup/skipping-runner.ts',
   },
 ];
+
+const ENVIRONMENT = {
+  // A test of a sentence must not depend on where its line breaks.
+  COLUMNS: '2000',
+  // No test depends on chance: a run without a seed gets this one, and so does a soak of build 0.
+  WAVETANK_TEST_SEED: '1',
+  GITHUB_RUN_NUMBER: '0',
+};
 
 /** The variables that `--mode` sets, because an npm script has no portable way to set one. */
 const MODES: Readonly<Record<string, Record<string, string>>> = {
@@ -81,16 +97,10 @@ export default defineConfig(({ mode }) => ({
   test: {
     projects: PROJECTS.map((test) => ({
       extends: true,
-      // A test of a sentence must not depend on where its line breaks.
-      // Build 0 starts its soaks from seed 1, so no test depends on chance.
-      test: { ...test, env: { COLUMNS: '2000', GITHUB_RUN_NUMBER: '0', ...MODES[mode] } },
+      test: { ...test, env: { ...ENVIRONMENT, ...MODES[mode] } },
     })),
     exclude: NO_TESTS,
     sequence: { sequencer: LongFilesFirst },
-    // Generous: a busy machine is no failure.
-    testTimeout: 900_000,
-    hookTimeout: 600_000,
-    expect: { poll: { timeout: 300_000 } },
     reporters: [
       'default',
       ...(TEST_REPORT === undefined ? [] : ['json']),

@@ -13,6 +13,7 @@ import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { IN_WORKLOAD } from '../../testing/commands/progress.ts';
+import { until } from '../../testing/commands/until.ts';
 import { MANY_ROWS } from './supervised-run.ts';
 
 const CALM = ['--no-config', '--preset', 'hot', '--nemesis', 'none', '--seed', '7', '--quiet'];
@@ -115,7 +116,7 @@ test('a running test has a report; Ctrl-C ends it with all checks, and it replay
     const file = join(runFolder() ?? folder, 'report.json');
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   };
-  while (!savedReport()?.summary.operations.ok) await sleep(50);
+  await until(() => savedReport()?.summary.operations.ok);
   expect(savedReport()).toMatchObject({ running: {}, summary: { verdict: 'unknown' } });
   running.kill('SIGINT');
   const { exitCode, stdout } = await running;

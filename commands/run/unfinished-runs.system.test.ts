@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
@@ -12,6 +11,7 @@ import { onFullDisk } from '../../testing/commands/full-disk.ts';
 import { counterCase, newProject } from '../../testing/commands/own-case.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { VIOLATION } from '../../testing/commands/progress.ts';
+import { until } from '../../testing/commands/until.ts';
 
 const PANICKING = ['ledger', '--accounts=50', '--tidb-version=v6.5.0', '--quota-probe=on'];
 const LOSING = ['bank', '--read-lock=none'];
@@ -77,7 +77,7 @@ test('a suspended run is in progress; if killed, a rule needs what was in flight
   const project = newProject();
   writeFileSync(join(project, 'steps.mjs'), counterCase({ step: 1 }));
   const run = start(project, 'run', './steps.mjs', ...ENDLESS);
-  while (!existsSync(pageIn(project))) await sleep(50);
+  await until(() => existsSync(pageIn(project)));
   run.kill('SIGSTOP');
   writeFileSync(pageIn(project), 'written by the run');
   expect((await wavetankIn(project, 'report', '--no-open')).stderr).toContain('still in progress');
@@ -98,7 +98,7 @@ test('replay saves the verdict of a killed ledger, and says how to continue', as
   const project = newProject();
   const ledger = ['ledger', '--accounts=50', '--concurrency=3', '--transfers-per-second=2'];
   const run = start(project, 'run', ...ledger, '--nemesis=none', '--seed=1', '--run-time=100h');
-  while (!existsSync(pageIn(project))) await sleep(50);
+  await until(() => existsSync(pageIn(project)));
   // A replay ends at the latest report, and only a second of load or more can be continued.
   const loadUs = (): number => {
     const { phases } = readStoredReport(join(pageIn(project), '..'));

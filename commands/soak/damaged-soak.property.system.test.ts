@@ -1,4 +1,5 @@
 /** A soak that had failed is never called valid, however it was killed or its files were damaged. */
+
 import {
   cpSync,
   existsSync,
@@ -21,6 +22,7 @@ import { wavetankIn } from '../../testing/commands/command-line.ts';
 import { programIn } from '../../testing/commands/in-process.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
+import { until } from '../../testing/commands/until.ts';
 
 const FAILED = 'store/soak/failed';
 const COMMON = '--jobs=1 --no-shrink --no-config';
@@ -129,7 +131,7 @@ test('after a kill at any moment, no command says valid, and a violation stays',
     const cwd = temporaryFolder();
     cpSync(healthy, cwd, { recursive: true });
     const soak = start(cwd, line);
-    while (!existsSync(join(cwd, FAILED, SOAK_FILES.results))) await setTimeout(10);
+    await until(() => existsSync(join(cwd, FAILED, SOAK_FILES.results)), 10);
     if (isAfterViolation) await untilViolated(join(cwd, FAILED));
     await setTimeout(ms);
     // The soak leads a process group. Its workers end when they lose their parent.
@@ -153,5 +155,5 @@ test('after a kill at any moment, no command says valid, and a violation stays',
 
 async function untilNoWorker(folder: string): Promise<void> {
   const isAlive = (run: string): boolean => processOf(new RunFolder(run)) === 'alive';
-  while (SoakFolder.open(folder).savedRunFolders().some(isAlive)) await setTimeout(20);
+  await until(() => !SoakFolder.open(folder).savedRunFolders().some(isAlive));
 }

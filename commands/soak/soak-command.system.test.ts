@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { until } from '../../testing/commands/until.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -14,10 +15,6 @@ beforeEach(() => {
 afterEach(() => {
   rmSync(folder, { recursive: true });
 });
-
-function pause(): Promise<void> {
-  return new Promise((go) => setTimeout(go, 50));
-}
 
 function wavetank(...args: string[]) {
   const options = { cwd: folder, reject: false } as const;
@@ -91,7 +88,7 @@ describe('a soak from the command line', () => {
   test('has workers that stop when their parent is gone', async () => {
     const args = ['--tied', '--no-config', '--json', '--run-time', '300h', ...SHORT.slice(2)];
     const worker = wavetank('run', '--seed=1', ...args, ...SMALL.slice(0, -2));
-    while (!existsSync(join(folder, 'store', 'ledger'))) await pause();
+    await until(() => existsSync(join(folder, 'store', 'ledger')));
     worker.stdin?.end();
     const { exitCode, stdout } = await worker;
     expect(JSON.parse(stdout)).toMatchObject({
@@ -105,7 +102,7 @@ describe('a soak from the command line', () => {
     const args = ['ledger', '--seeds=1..9', '--jobs=1', '--run-time=300h', '--folder=night'];
     const running = wavetank('soak', ...args, ...SHORT.slice(2), ...SMALL.slice(0, -2));
     const page = join(folder, 'night', 'report.html');
-    while (!existsSync(page) || !/"part":0\.\d*[1-9]/.test(dataOf(page))) await pause();
+    await until(() => existsSync(page) && /"part":0\.\d*[1-9]/.test(dataOf(page)), 50);
     expect(readFileSync(page, 'utf8')).toContain('<title>running · soak of ledger');
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;

@@ -10,6 +10,7 @@ import type { SoakReport } from '../../runner/soak/summary/soak-report.ts';
 import { callsIn, type FakeRun, fakeWorker } from '../../testing/commands/fake-worker.ts';
 import { diskFullFor } from '../../testing/commands/full-disk.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { until } from '../../testing/commands/until.ts';
 
 /**
  * Terminates the real program in every way that can happen overnight. Only its workers are
@@ -43,9 +44,7 @@ function startSoak() {
 }
 
 async function untilBothRun(): Promise<void> {
-  while (pids().length < 2 || loggedResults().length < 1) {
-    await setTimeout(20);
-  }
+  await until(() => pids().length >= 2 && loggedResults().length >= 1);
 }
 
 function pids(): number[] {
@@ -129,7 +128,7 @@ describe('a soak keeps its findings', () => {
     const shell = spawn('sh', ['-c', command], { cwd: folder, env, stdio: 'ignore' });
     await untilBothRun();
     shell.kill('SIGTERM');
-    while (!existsSync(join(folder, 'night', 'summary.json'))) await setTimeout(50);
+    await until(() => existsSync(join(folder, 'night', 'summary.json')));
     await expectBothFound();
   });
 
@@ -138,7 +137,7 @@ describe('a soak keeps its findings', () => {
     const terminal = spawn('script', ['-qec', command, '/dev/null'], { cwd: folder });
     await untilBothRun();
     terminal.kill('SIGKILL');
-    while (!existsSync(join(folder, 'night', 'summary.json'))) await setTimeout(50);
+    await until(() => existsSync(join(folder, 'night', 'summary.json')));
     await expectBothFound();
   });
 
@@ -166,7 +165,7 @@ describe('a soak continues and writes complete files', () => {
     process.kill(-(running.pid ?? 0), 'SIGHUP');
     await setTimeout(300);
     writeFileSync(join(folder, 'go'), '');
-    while (!existsSync(join(folder, 'night', 'summary.json'))) await setTimeout(50);
+    await until(() => existsSync(join(folder, 'night', 'summary.json')));
     expect(summary()).toMatchObject({ ending: 'complete', verdict: 'invalid' });
   });
 

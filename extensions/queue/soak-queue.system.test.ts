@@ -14,6 +14,7 @@ import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { callsIn, type FakeRun, fakeWorker } from '../../testing/commands/fake-worker.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
+import { until } from '../../testing/commands/until.ts';
 import { freePorts } from '../../testing/programs/free-ports.ts';
 import { RedisServer } from '../../testing/programs/redis.ts';
 import { readResultsLog } from '../../testing/samples/sample-soak.ts';
@@ -77,9 +78,9 @@ test('each seed has one result, even if a worker is killed and Redis restarts', 
     stop: new AbortController().signal,
   });
   const first = startWorker('first', { 5: 'wait' });
-  while (!startedSeeds('first').includes('5')) await setTimeout(20);
+  await until(() => startedSeeds('first').includes('5'));
   startWorker('second', { 9: 'invalid' });
-  while (!startedSeeds('second').includes('9')) await setTimeout(20);
+  await until(() => startedSeeds('second').includes('9'));
   first.kill('SIGKILL');
   await redis.stop();
   await redis.start();
@@ -104,7 +105,7 @@ test('a seed that has lost three workers is abandoned', async () => {
   for (const machine of machines) machine.kill('SIGKILL');
   for (const name of ['victim-1', 'victim-2', 'victim-3']) {
     const machine = startWorker(name, { 1: 'wait' });
-    while (!startedSeeds(name).includes('1')) await setTimeout(20);
+    await until(() => startedSeeds(name).includes('1'));
     machine.kill('SIGKILL');
   }
   startWorker('survivor', { 1: 'valid' });
@@ -157,7 +158,7 @@ test('a worker exits on SIGTERM while Redis is unreachable', async () => {
   const runner = await QueuedSeeds.open(url, SoakFolder.create(place, undefined, PLAN, '1').record);
   const options = { reject: false, forceKillAfterDelay: 30_000 } as const;
   const worker = execa(process.execPath, [PROGRAM, 'worker', '--queue', url], options);
-  while ((await runner.workers()) === 0) await setTimeout(20);
+  await until(async () => (await runner.workers()) > 0);
   await runner.close();
   await server.stop();
   await setTimeout(300);

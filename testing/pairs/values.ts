@@ -98,6 +98,7 @@ export const MAY_STAY_DORMANT: ReadonlySet<SettingName> = new Set([
   'tmpStorage',
   'tmpStorageQuotaBytes',
   'serverMemoryLimit',
+  'search',
   'onPanic',
   'knownPanic',
   'onCancel',

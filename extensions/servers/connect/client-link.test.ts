@@ -36,7 +36,7 @@ test('held data arrives in order when it is released', async () => {
   await sleep(50);
   expect(received).toEqual([]);
   link.release();
-  while (received.join('').length < 3) await sleep(5);
+  await expect.poll(() => received.join('').length).toBeGreaterThanOrEqual(3);
   expect(received.join('')).toBe('abc');
   connection.destroy();
 });

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { wavetankIn } from '../../../testing/commands/command-line.ts';
 import { PROGRAM } from '../../../testing/commands/program.ts';
 import { temporaryFolder } from '../../../testing/commands/temporary-folder.ts';
+import { until } from '../../../testing/commands/until.ts';
 
 /** The COMMIT of this writing transaction never gets its response. */
 const HELD_COMMIT = 30;
@@ -54,7 +55,7 @@ test.each(['list-append', 'register'])(
     const target = `--target=mysql://root@127.0.0.1:${proxy.port}/test`;
     const flags = ['--nemesis=none', '--run-time=5m', '--seed=1', '--concurrency=5', '--yes'];
     const run = start(project, 'run', name, target, ...flags);
-    while (proxy.commitsAfterHold < 100) await sleep(50);
+    await until(() => proxy.commitsAfterHold >= 100);
     // The history is flushed ten times a second.
     await sleep(300);
     run.kill('SIGKILL');

@@ -16,6 +16,7 @@ import {
   fakeWorker,
   type WorkerCall,
 } from '../../../testing/commands/fake-worker.ts';
+import { until } from '../../../testing/commands/until.ts';
 import { sampleSoakReport } from '../../../testing/samples/sample-soak.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { SeedResult } from '../folder/seed-result.ts';
@@ -83,10 +84,6 @@ function calls(): WorkerCall[] {
 function loggedSeeds(folder: SoakFolder): string[] {
   const lines = readFileSync(folder.file('ledger.ndjson'), 'utf8').trimEnd().split('\n');
   return lines.map((line) => (JSON.parse(line) as SeedResult).seed);
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await setTimeout(10);
 }
 
 test('only the first 20 runs with the same failure are saved', async () => {
