@@ -2,10 +2,11 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { keptScenarios, run, simulate } from '../../library/index.ts';
-import { TRACE_VERSION } from '../../runner/store/version.ts';
+import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { programIn } from '../../testing/commands/in-process.ts';
 import { PROGRAM } from '../../testing/commands/program.ts';
 import { temporaryFolder } from '../../testing/commands/temporary-folder.ts';
+import { keepRun } from './keep.ts';
 
 const CONFIG = `# The user's own comment.
 scenarios:
@@ -52,7 +53,34 @@ test('a kept failure fails without the store, and passes without its defect', as
   expect(text).toMatch(/^✗ invalid: corrupt data/);
   expect((await simulate({ config, scenario, bug: 'none' })).verdict).toBe('valid');
 
-  writeFileSync(config, kept.replace(`trace-version: ${TRACE_VERSION}`, 'trace-version: 1'));
+  const alone = await wavetank(clone, `soak --scenario=${scenario} --bug=none --concurrency=1`);
+  expect([alone.exitCode, alone.stdout]).toEqual([3, expect.stringContaining('concurrency: 2')]);
+
+  // Scenarios of 0.11.0 have no load.
+  writeFileSync(config, kept.replace(/trace-version: \d+, load: \{.*?\}/, 'trace-version: 1'));
   const later = await wavetank(clone, `soak --scenario=${scenario} --bug=none --json`);
   expect(JSON.parse(later.stdout).scenarios[0].seeds).toBe(5);
+});
+
+test('the panic of TiDB issue 32624 is valid after each fix, and unknown without its table or fault', async () => {
+  const project = temporaryFolder();
+  const file = join(project, 'harness.config.yaml');
+  const [config, plan] = [join(project, 'config.yaml'), join(project, 'plan.yaml')];
+  const cluster = 'scale: 1/1024, tidb: 1, tikv: 1, pd: 1, tidb-version: v5.5.0-nightly';
+  const ledger = 'rows: 10500000, accounts: 2625000, concurrency: 1, quota-probe: off';
+  writeFileSync(config, `seed: 77\nrun-time: 10ms\ncluster: { ${cluster} }\nledger: { ${ledger} }`);
+  writeFileSync(plan, 'faults: [{ at: 0s, until: 5ms, fault: pause, target: pd-0 }]');
+  const { name } = await keepRun({ check: 'quota.no-panic', config, plan } as ShrinkReport, file);
+  const exitCodes = {
+    'run --seed=77': 1,
+    'run --tidb-version=v8.5.0': 0,
+    'soak --mem-quota=4GB --jobs=1': 0,
+    'run --executor-concurrency=1': 0,
+    'run --rows=3M': 3,
+    'run --mem-quota=4GB --nemesis=none': 3,
+  };
+  for (const [line, exitCode] of Object.entries(exitCodes)) {
+    const result = await wavetank(project, `${line} --scenario=${name}`);
+    expect(result.exitCode, `${line}: ${result.stdout}${result.stderr}`).toBe(exitCode);
+  }
 });

@@ -13,6 +13,7 @@ import { failureName } from '../../runner/run/failed-check.ts';
 import { withScenarios } from '../../runner/scenarios/add-scenarios.ts';
 import { parseConfig } from '../../runner/scenarios/config.ts';
 import { writeKeptFinding } from '../../runner/scenarios/kept-finding.ts';
+import { loadOf, writtenLoad } from '../../runner/scenarios/kept-load.ts';
 import type { FileSettings } from '../../runner/scenarios/scenario.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { refusalByCase } from '../../runner/settings/fates.ts';
@@ -65,10 +66,12 @@ interface Configuration {
 /** @param file the configuration */
 export async function keepRun(report: ShrinkReport, file: string): Promise<KeptScenario> {
   const { options } = await resolve(undefined, { config: report.config, plan: report.plan });
+  const needed = await neededSituations(options, report.check);
+  const load = writtenLoad(loadOf(options));
   const scenario = {
-    kept: { failure: report.check, 'trace-version': TRACE_VERSION },
+    kept: { failure: report.check, 'trace-version': TRACE_VERSION, load },
     ...keysOf(options, dirname(file)),
-    require: await neededSituations(options, report.check),
+    ...(needed.length > 0 && { require: needed }),
   };
   return addScenario(file, freeName(failureName(report), file), scenario);
 }

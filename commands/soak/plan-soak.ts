@@ -3,7 +3,7 @@ import { ALL_CASES } from '../../cases/index.ts';
 import { configFileOf } from '../../runner/request/config-file.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { inScenario } from '../../runner/request/in-scenario.ts';
-import { type KeySources, mergeKeys } from '../../runner/request/merge-keys.ts';
+import { type KeySources, type MergedKeys, mergeKeys } from '../../runner/request/merge-keys.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { folderAt, planOf, readConfig } from '../../runner/request/resolve.ts';
 import type { Combination } from '../../runner/scenarios/combinations.ts';
@@ -12,8 +12,10 @@ import {
   selectScenarios,
   writtenKeys,
 } from '../../runner/scenarios/combinations.ts';
+import { describeMissingLoad, loadOf } from '../../runner/scenarios/kept-load.ts';
 import type { Scenario } from '../../runner/scenarios/scenario.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import type { SoakPlan } from '../../runner/soak/folder/soak-record.ts';
 import { type DraftScenario, planOfScenarios } from '../../runner/soak/scenarios/compose-plan.ts';
@@ -103,12 +105,29 @@ async function draftOf(
     if (fixedSeed !== undefined && (scenario.runs ?? 1) > 1)
       throw new UsageError('--seed: every run would be the same: remove it, or remove "runs"');
     const swarm = { ...plan.swarm, ...(fixedSeed !== undefined && { fixedSeed }) };
-    combinations.push({ values: combination.values, plan: { ...plan, swarm } });
+    const missing = missingLoadOf(scenario, keys, plan);
+    combinations.push({ values: combination.values, plan: { ...plan, swarm, ...missing } });
     ({ required } = keys.settings);
   }
   const { name, runs, forMs, maxUnknown, kept } = scenario;
   const limits = { runs, forMs, maxUnknown, required: required ?? [] };
   return { name, ...limits, ...(kept && { keptFailure: kept.failure }), combinations };
+}
+
+function missingLoadOf(
+  { kept }: Scenario,
+  keys: MergedKeys,
+  { swarm }: SoakPlan,
+): Pick<SoakPlan, 'missingLoad'> {
+  if (kept === undefined) return {};
+  const options = resolveOptions(keys.case, keys.settings, () => '0', keys.application);
+  const load = {
+    ...loadOf(options),
+    runTimeUs: swarm.runTime.fromUs,
+    faults: swarm.faults?.length,
+  };
+  const missingLoad = describeMissingLoad(kept.load, load);
+  return missingLoad === undefined ? {} : { missingLoad };
 }
 
 /** With the seed itself, a kept scenario of another trace version runs this many. */

@@ -9,6 +9,7 @@ import { findNemesis } from '../../nemesis/index.ts';
 import { settingsInForce } from '../phases/case-for.ts';
 import type { Given } from '../run/load-definitions.ts';
 import { combinationsOf, selectScenarios, writtenKeys } from '../scenarios/combinations.ts';
+import { describeMissingLoad, loadOf } from '../scenarios/kept-load.ts';
 import type { FileSettings, RunKeys, Scenario } from '../scenarios/scenario.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import { conflictsAmong } from '../settings/conflicts.ts';
@@ -82,7 +83,7 @@ async function resolveScenario(
   const all = combinationsOf(scenario, given);
   const keys = all[Number(BigInt(drawn) % BigInt(all.length))] ?? scenario;
   const sources = { ...ofCommand, top: writtenKeys(file), scenario: { whole: scenario, keys } };
-  const resolved = await resolveWith(sources, flags, drawn);
+  const resolved = withKeptLoad(scenario, await resolveWith(sources, flags, drawn));
   // Only these can be given again by the name of the scenario and some flags.
   const hasOwnPlan = (flags.plan ?? given.plan) !== undefined;
   if (given.case !== undefined || hasOwnPlan || scenario.matrix.length > 0) return resolved;
@@ -92,6 +93,12 @@ async function resolveScenario(
   if (alone === undefined) return resolved;
   const named = namedScenario(scenario.name, flags.config, alone.options);
   return { ...resolved, options: { ...resolved.options, scenario: named } };
+}
+
+function withKeptLoad({ kept }: Scenario, resolved: Resolved): Resolved {
+  const { options } = resolved;
+  const missing = kept && describeMissingLoad(kept.load, loadOf(options));
+  return missing ? { ...resolved, options: { ...options, conflicts: [missing] } } : resolved;
 }
 
 /** It has at most eight digits, so that it can be read out. Wavetank's own tests fix it. */

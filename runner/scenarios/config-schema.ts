@@ -6,6 +6,7 @@ import type { Setting } from '../settings/setting.ts';
 import { expandList, SETTING_LIST, SETTINGS, splitList } from '../settings/settings.ts';
 import { nearMatches, SYNONYMS } from '../settings/suggest.ts';
 import { PLAN_STEPS, type WrittenStep } from '../settings/written-plan.ts';
+import { LOAD_SETTINGS } from './kept-load.ts';
 
 type Block = Record<string, z.ZodType>;
 
@@ -18,7 +19,11 @@ export type BlockValue = Readonly<Record<string, unknown>> & {
   readonly runs?: number;
   readonly 'max-unknown'?: number;
   readonly matrix?: Readonly<Record<string, readonly unknown[]>>;
-  readonly kept?: { readonly failure: string; readonly 'trace-version'?: number };
+  readonly kept?: {
+    readonly failure: string;
+    readonly 'trace-version'?: number;
+    readonly load?: Readonly<Record<string, unknown>> & { readonly faults?: number };
+  };
   readonly scenarios?: Readonly<Record<string, BlockValue>>;
 };
 
@@ -60,6 +65,7 @@ const KEPT = z
   .strictObject({
     failure: scalarSchema(someText('the name of a check')),
     'trace-version': scalarSchema(wholeNumber(1, 1_000_000)).optional(),
+    load: blockOf(loadKeys()).optional(),
   })
   .optional();
 
@@ -93,6 +99,14 @@ function runKeys(): Block {
   }
   for (const [name, block] of sections) top[name] = blockOf(block).optional();
   return { ...top, plan: PLAN.optional() };
+}
+
+function loadKeys(): Block {
+  const settings = LOAD_SETTINGS.map((name): Setting<unknown> => SETTINGS[name]);
+  return {
+    ...Object.fromEntries(settings.map((one) => [one.flag, valueSchema(one).optional()])),
+    faults: scalarSchema(wholeNumber(0, 1_000_000)).optional(),
+  };
 }
 
 function matrixKeys(): Block {

@@ -138,11 +138,15 @@ function keptScenarioOf(name: string, own: Block, kept: NonNullable<BlockValue['
     throw new UsageError(own.locate([stray], 'a kept scenario is one run: remove this key'));
   if (keys.settings.seed === undefined)
     throw new UsageError(own.locate(['kept'], 'a kept scenario is one run: add its seed'));
+  const load = {
+    ...settingsFrom(({ flag }) => kept.load?.[flag]),
+    faults: kept.load?.faults,
+  };
   return {
     ...keys,
     name,
     matrix: [],
-    kept: { failure: kept.failure, traceVersion: kept['trace-version'] },
+    kept: { failure: kept.failure, traceVersion: kept['trace-version'], load },
     locate: (message, setting) =>
       own.locate(setting && setting in keys.settings ? SETTINGS[setting].key : [], message),
   };

@@ -6,8 +6,10 @@
  *
  * `config.ts` reads the file, and `combinations.ts` applies that order.
  */
+
 import type { SettingName, Settings } from '../settings/settings.ts';
 import type { WrittenPlan } from '../settings/written-plan.ts';
+import type { KeptLoad } from './kept-load.ts';
 
 /** What a block of the file, or a value of a matrix, says about a run. */
 export interface RunKeys {
@@ -39,6 +41,8 @@ export interface KeptFailure {
   readonly failure: string;
   /** With another version, the same seed may no longer meet the failure. Real servers have none. */
   readonly traceVersion: number | undefined;
+  /** A run with less is unknown. */
+  readonly load: KeptLoad;
 }
 
 export interface Scenario extends RunKeys, ScenarioLimits {

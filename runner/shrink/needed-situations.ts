@@ -1,7 +1,12 @@
 /** What a kept run requires, so that it turns unknown when a change makes it miss its aim. */
 
 import { declarationOf } from '../../checker/rows/catalogue.ts';
-import type { SituationCounts, SituationName } from '../../rules/situations.ts';
+import {
+  SITUATIONS,
+  type SituationCounts,
+  type SituationDeclaration,
+  type SituationName,
+} from '../../rules/situations.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { situationsOf } from '../report/check-required.ts';
@@ -12,34 +17,21 @@ import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 
 /**
- * Shrinking has removed what the failure does not need, so any of these events that is left belongs
- * to it. A panic is not among them, because a fix removes it.
+ * The subject of the failed check, if the workload itself provides it. Any other is a reaction of the
+ * cluster, such as a spill or an election, which a fix may remove.
+ *
+ * @param check the check that the run fails
  */
-const EVENTS: readonly SituationName[] = [
-  'quota-breach',
-  'spill',
-  'cancel',
-  'rate-limit',
-  'server-limit',
-  'faults',
-  'unknown-commit',
-  'leader-transfer',
-  'election',
-  'split',
-  'merge',
-];
-
-/** @param check the check that the run fails */
 export async function neededSituations(
   options: RunOptions,
   check: string,
 ): Promise<SituationName[]> {
   const subject = declarationOf(check)?.subject ?? 'own-rules';
-  const runs = [await situationsIn(options)];
+  const { provoke }: SituationDeclaration = SITUATIONS[subject];
+  if (provoke?.case === undefined) return [];
   // What only the defect causes would keep the scenario unknown after its fix.
-  if (options.bugs.length > 0) runs.push(await situationsIn({ ...options, bugs: [] }));
-  const candidates = new Set([subject, ...EVENTS]);
-  return [...candidates].filter((name) => runs.every((counts) => counts[name]));
+  const counts = await situationsIn({ ...options, bugs: [] });
+  return counts[subject] ? [subject] : [];
 }
 
 async function situationsIn(requested: RunOptions): Promise<SituationCounts> {

@@ -22,6 +22,8 @@ export interface SoakPlan {
   readonly leftOut?: readonly string[];
   /** The scripts that every seed must find unchanged. */
   readonly scriptFiles?: readonly ScriptChecksum[];
+  /** What it lacks of the load of its kept scenario, which makes that unknown. */
+  readonly missingLoad?: string;
   /** If present, each seed has the plan of its combination; this one has what those share. */
   readonly scenarios?: readonly PlannedScenario[];
 }

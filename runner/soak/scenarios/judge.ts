@@ -109,7 +109,7 @@ function shortfallOf(
   evidence: ScenarioEvidence,
 ): string | undefined {
   const { record, totals, obstacle, hasUnfinishedShard } = evidence;
-  const lack = missingSeeds([entry], [own], evidence);
+  const lack = missingSeeds([entry], [own], evidence) ?? entry.plan.missingLoad;
   if (lack !== undefined) return lack;
   // The seeds of the other shards do not show whether it had its time in that one.
   if (entry.scenario.isTimed && hasUnfinishedShard) return 'a shard did not finish';
