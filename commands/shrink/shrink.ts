@@ -144,7 +144,7 @@ async function search(
   original: SavedFailure,
   earlier?: EarlierRun,
 ): Promise<ShrinkReport | NotReproduced> {
-  const { folder, stop, smaller, warn, failure = 1 } = request;
+  const { folder, stop, warn, failure = 1 } = request;
   const startedMs = performance.now();
   const { failedCheck, traceChange } = original;
   const { start, wallSeconds, trialMs } = earlier ?? original;
@@ -159,11 +159,7 @@ async function search(
   const reducing = limits.after(time * SHARE_OF_REDUCTION);
   const branching = limits.after(time * SHARE_BEFORE_TABLE);
   const explaining = limits.after(time);
-  const firstFailing: FirstFailing = async (candidates) => {
-    const found = await trials.firstFailing(candidates, reducing);
-    if (found !== undefined) smaller(found);
-    return found;
-  };
+  const firstFailing = announcing(request, trials, reducing);
   try {
     const isCheap = wallSeconds * 1000 < time * shareOfFirstRun(traceChange);
     const looksFirst = isCheap && (await firstCuts(start, firstFailing)) === start;
@@ -212,6 +208,15 @@ async function search(
     limits.cancel();
     await trials.close();
   }
+}
+
+/** Tries candidates, and tells the caller of each smaller run that fails. */
+function announcing({ smaller }: ShrinkRequest, trials: Trials, stop: AbortSignal): FirstFailing {
+  return async (candidates) => {
+    const found = await trials.firstFailing(candidates, stop);
+    if (found !== undefined) smaller(found);
+    return found;
+  };
 }
 
 /** Saves the shrunk run, and returns the path of its page if it has finished and failed. */

@@ -1,5 +1,6 @@
 /** The output of EXPLAIN ANALYZE as a client prints it: a table, tab-separated, or with `\G`. */
 
+import { beginsWith } from '../../base/sql-text/kind.ts';
 import type { Incident } from './incident.ts';
 import { describeOperators, largestOf, type Operator, operatorOf } from './operators.ts';
 import { statementAdvice } from './statement-advice.ts';
@@ -10,8 +11,8 @@ const ID =
 const SIZES = /(N\/A|[\d.]+ (?:Bytes|[KMGT]B))[\s|]+(N\/A|[\d.]+ (?:Bytes|[KMGT]B))[\s|]*$/;
 const SIZES_CHARS = 200;
 const HEADER = /^[\s>|]*id[\s|].*\bmemory[\s|]+disk\b|^\*+ 1\. row \*/;
-const FRAME =
-  /^[\s>]*(?:[+|][-+|: ]+$|\d+ rows? in set|(?:[mM]y[sS][qQ][lL]|tidb)\b.{0,70}> (?:explain|EXPLAIN) |\*+ \d+\. row \*)/;
+const FRAME = /^[\s>]*(?:[+|][-+|: ]+$|\d+ rows? in set|\*+ \d+\. row \*)/;
+const PROMPT = /^(?:mysql|tidb)\b[^>]{0,70}> (.*)/i;
 const FIELD =
   /^\s*(memory|disk|estRows|actRows|task|access object|execution info|operator info): ?(.*)/;
 
@@ -25,7 +26,8 @@ export class PastedPlans {
 
   /** Returns whether the line belongs to a plan. */
   take(line: string): boolean {
-    if (HEADER.test(line)) {
+    const [, typed] = PROMPT.exec(line) ?? [];
+    if (HEADER.test(line) || (typed !== undefined && beginsWith(typed, 'explain analyze'))) {
       this.flush();
       return true;
     }

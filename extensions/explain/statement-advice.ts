@@ -26,13 +26,15 @@ const OF_OPERATORS: readonly (readonly [id: RegExp, advice: string])[] = [
   [/^Index\w*Join/, 'a lower tidb_index_join_batch_size'],
   [/^(?:\w+Reader|IndexLookUp|IndexMerge)_/, 'a lower tidb_distsql_scan_concurrency'],
 ];
-const WRITER = /^(?:Insert|Update|Delete|LoadData)/;
+const WRITERS = ['Insert', 'Update', 'Delete', 'LoadData'];
 
 export function statementAdvice(advised: Advised): string[] {
   const { id = '' } = advised.operators[0] ?? {};
   const ofOperator = OF_OPERATORS.find(([pattern]) => pattern.test(id))?.[1];
   return [
-    ...(isWrite(advised.sql) || WRITER.test(id) ? [batches(advised)] : []),
+    ...(isWrite(advised.sql) || WRITERS.some((name) => id.startsWith(name))
+      ? [batches(advised)]
+      : []),
     ...(ofOperator === undefined ? [] : [ofOperator]),
   ];
 }
