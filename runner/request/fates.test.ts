@@ -42,6 +42,7 @@ describe('a nemesis that is both named and excluded', () => {
 describe('the probe of the server limit', () => {
   test.each([
     [{ tidbVersion: 'v5.5.0-nightly' }, 'has no tidb_server_memory_limit'],
+    [{ onCancel: 'fail' }, 'killed on purpose'],
     [{ target: 'mysql://root@127.0.0.1:1' }, 'may damage servers'],
   ])('is refused with %o', async (flags, cause) => {
     const asked = (serverLimitProbe: string) =>

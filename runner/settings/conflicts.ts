@@ -1,9 +1,11 @@
 /** Finds the settings that another setting keeps from acting. The table declares these pairs. */
 
+import { UsageError } from '../../base/usage-error.ts';
 import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
 
 /**
  * The named settings that cannot act, each with a sentence that has the reason and the remedy.
+ * Throws a `UsageError` for a pair that would raise a false alarm.
  *
  * @param all the named settings together with the defaults
  */
@@ -16,7 +18,9 @@ export function conflictsAmong(named: Settings, all: Settings): Map<SettingName,
     const other = Object.entries(conflict.with).find(isSet);
     if (other === undefined) continue;
     const pair = `--${flag}=${named[name]} cannot act with --${other.join('=')}`;
-    found.set(name, `${pair}, because ${conflict.reason}: change one of them`);
+    const sentence = `${pair}, because ${conflict.reason}: change one of them`;
+    if (conflict.isRefused) throw new UsageError(sentence);
+    found.set(name, sentence);
   }
   return found;
 }

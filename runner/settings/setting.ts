@@ -72,6 +72,8 @@ interface Conflict {
   /** Each of these flags alone has that result. */
   readonly with: Flags<'run'>;
   readonly reason: string;
+  /** The two would raise a false alarm, so even a single run refuses them. */
+  readonly isRefused?: true;
 }
 
 /** With the names that cannot be derived from the key. */

@@ -336,7 +336,16 @@ export const SETTINGS = {
     'ledger.on-cancel',
     oneOf(['continue', 'fail']),
     'ledger: when a memory limit ends a verification, continue or fail the run',
-    { ...TIDB_CASE, value: '<continue|fail>' },
+    {
+      ...TIDB_CASE,
+      value: '<continue|fail>',
+      conflict: {
+        values: ['fail'],
+        with: { 'server-limit-probe': 'on' },
+        reason: 'that probe gets verifications killed on purpose',
+        isRefused: true,
+      },
+    },
   ),
   transfersPerSecond: one(
     'ledger.transfers-per-second',

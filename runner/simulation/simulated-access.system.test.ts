@@ -34,6 +34,15 @@ test('a healthy cluster is valid under every simulated event, and skips nothing'
   expect(SECOND_EVENTS.filter((event) => !reached.has(event))).toEqual(['slow reader']);
 });
 
+test('no search fills the heap where the kill of a verification would fail the run', () => {
+  const eventsWith = (onCancel: 'continue' | 'fail') => {
+    const options = resolveOptions('ledger', { ...SHORT, accounts: 10, onCancel }, () => '1');
+    return assemble(options, UNWATCHED, drain).server?.events;
+  };
+  expect(eventsWith('continue')).toContain('server limit');
+  expect(eventsWith('fail')).not.toContain('server limit');
+});
+
 test('the same seed gives the same trace and history', async () => {
   const [first, second] = [await search(), await search()];
   expect(second.result.hash).toBe(first.result.hash);

@@ -123,12 +123,13 @@ export class SimulatedAccess implements ServerAccess {
  * A forced event is listed twice, because it has as many variants as there are allocations. There
  * is no slow reader: a simulated node sends a result in one message.
  */
-function eventsOf({ profile, memory }: RunOptions): SecondEvent[] {
+function eventsOf({ profile, memory, caseOverrides }: RunOptions): SecondEvent[] {
   const events: SecondEvent[] = ['KILL', 'time limit', 'disconnect'];
   if (memory.tmpStorage !== 'off') events.push('forced spill', 'forced spill');
   if (memory.oomAction !== 'log') events.push('forced cancellation', 'forced cancellation');
-  if (hasSetting(profile, 'serverMemoryLimit') && memory.serverMemoryLimit !== '0')
-    events.push('server limit');
+  const hasLimit = hasSetting(profile, 'serverMemoryLimit') && memory.serverMemoryLimit !== '0';
+  // The victim of a filled heap may be a verification, which would then fail a healthy run.
+  if (hasLimit && caseOverrides.onCancel !== 'fail') events.push('server limit');
   return events;
 }
 

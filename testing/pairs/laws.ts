@@ -70,11 +70,19 @@ export async function examine(request: Request): Promise<Examined> {
   if (run === 'refused') return { ending: run, broken: [] };
   const broken = [...run.falseAlarms];
   for (const named of run.verdict === 'valid' ? request.named : []) {
-    const isExcused = MAY_STAY_DORMANT.has(named.name) || isReplaced(named, request);
+    const isExcused =
+      MAY_STAY_DORMANT.has(named.name) || isReplaced(named, request) || isMoot(named, request);
     if (!isExcused && !(await hasActed(named, request, run.hash)))
       broken.push(`${named.name} has not acted`);
   }
   return { ending: run.verdict, broken };
+}
+
+/** A transaction of one operation has no read before a write, so both ways to lock one hold. */
+function isMoot({ name }: Named, { named }: Request): boolean {
+  return (
+    name === 'readLock' && named.some((one) => one.name === 'maxTxnLength' && one.value === '1')
+  );
 }
 
 async function hasActed(named: Named, request: Request, hash: string): Promise<boolean> {
