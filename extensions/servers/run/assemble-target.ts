@@ -11,7 +11,7 @@ import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import { changesSchema, rejectMissingStyles } from '../../../runner/settings/dimensions.ts';
 import { isNeutral, rejectMissingFeatures } from '../../../runner/settings/fates.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
-import { SETTING_LIST, type Settings } from '../../../runner/settings/settings.ts';
+import { SETTING_LIST, type Settings, setAmong } from '../../../runner/settings/settings.ts';
 import { absentDefects, defectsToAvoid } from '../../../runner/settings/target.ts';
 import { scriptsOfRun } from '../change/scripts-of-run.ts';
 import {
@@ -190,7 +190,10 @@ export function caseOnServer(
   isUnattended = false,
 ): Case {
   if (capabilitiesOf(options.case).searchesMemory) assertHasQuota(version);
-  assertSupported({ ...options, ...options.caseOverrides, ...options.memory }, version);
+  // The options of a run also have keys that are no settings, such as its case.
+  const names = SETTING_LIST.map(([name]) => name);
+  const all: Settings = { ...options, ...options.caseOverrides, ...options.memory };
+  assertSupported(setAmong(names, all), version);
   rejectMissingStyles(options.caseOverrides.txnStyles, releaseOf(version));
   const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
   const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
