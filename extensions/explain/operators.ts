@@ -1,9 +1,9 @@
 /** The memory of the operators of a plan, from the slow-query log or from EXPLAIN ANALYZE. */
 
+import { uncompress } from 'snappyjs';
 import { ifPossible } from '../../base/if-possible.ts';
 import { parseTidbSize } from '../../base/size.ts';
 import { bytes } from '../../reports/wording/wording.ts';
-import { decompressSnappy } from './snappy.ts';
 
 /** Sizes are in bytes. */
 export interface Operator {
@@ -62,7 +62,7 @@ export function largestOf(operators: readonly Operator[]): Operator[] {
 export function largestInSlowLog(field: string): Operator[] {
   const [, encoded = ''] = /^tidb_decode_plan\('([^']*)/.exec(field) ?? [];
   const block = Buffer.from(encoded, 'base64');
-  const plan = ifPossible(() => decompressSnappy(block, MAX_PLAN_BYTES).toString()) ?? '';
+  const plan = ifPossible(() => Buffer.from(uncompress(block, MAX_PLAN_BYTES)).toString()) ?? '';
   const operators = plan.split('\n').map((line) => {
     // Between them are the task, the estimate, the operator's details, its rows and its times.
     const [, id = '', , , , , , memory, disk] = line.split('\t');

@@ -18,6 +18,7 @@ const NOT_FOR_START = [
   '@guanmingchiu/sqlparser-ts',
   '@kubernetes/client-node',
   '@types/node',
+  '@types/snappyjs',
   '@types/ws',
   'axe-core',
   'bullmq',
