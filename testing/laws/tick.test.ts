@@ -47,7 +47,7 @@ describe('law 6: a tick means that the contract held', () => {
       const clean = resultsOf(seeds.map((seed) => ({ ...seed, violated: [] })));
       expect(firstLineOf(clean) === MET).toBe(clean.some(hasPanicked));
       const line = firstLineOf(resultsOf(seeds));
-      if (line.startsWith('✗')) expect(line).toMatch(/^[^:]*: [a-z0-9 ;,]* in seed \d/);
+      if (line.startsWith('✗')) expect(line).toMatch(/^[^:]*: [a-z0-9 ;,']* in seed \d/);
       if (line.startsWith('✗')) expect(line).not.toContain('32624');
     });
     fc.assert(property, RUNS);
