@@ -99,6 +99,7 @@ const CONTEXTS: readonly Flags[] = [
   { ...LEDGER, nemesis: 'none', runTime: '1s', accounts: '2000', memQuota: '64KB' },
   { ...SMALL, case: 'memory', nemesis: 'none' },
   { ...SMALL, case: 'ledger', nemesis: 'none', runTime: '1s', concurrency: '2', scale: '1/1024' },
+  { seed: '1', runTime: '3s', case: 'bank' },
   { ...SMALL, case: 'bank', bug: 'tso.windowTooLong' },
   { ...SMALL, case: 'bank', tikvReplicas: '4', runTime: '90s', transfersPerSecond: '1' },
 ];
@@ -153,8 +154,8 @@ async function effectOf(target: string, name: SettingName, setting: Setting<unkn
       const after = await behaviourOf({ ...usual, [camelCased(setting.flag)]: value });
       if (after === 'refused') continue;
       if (after !== unchanged) return 'takes effect';
-      // A value equal to the current one cannot change the run.
-      isAccepted ||= value !== context[camelCased(setting.flag)];
+      // Neither the current value nor one that asks for nothing can change the run.
+      isAccepted ||= ![context[camelCased(setting.flag)], setting.neutral].includes(value);
     }
   }
   return isAccepted ? 'ignored' : 'refused';
