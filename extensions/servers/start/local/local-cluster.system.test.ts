@@ -212,8 +212,8 @@ describe('the settings', () => {
       expect.stringContaining('tikv_gc_run_interval'),
       expect.stringContaining('tikv_gc_safe_point'),
       "SET GLOBAL tidb_txn_assertion_level = 'STRICT'",
-      'SET GLOBAL tidb_executor_concurrency = 2',
       "SET GLOBAL tidb_enable_1pc = 'off'",
+      'SET GLOBAL tidb_executor_concurrency = 2',
     ]);
     expect(kinds.map(({ files }) => parse(files['config.toml'] ?? ''))).toMatchObject([
       { replication: { 'max-replicas': 5 } },
