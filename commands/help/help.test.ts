@@ -33,6 +33,7 @@ describe('--help', () => {
   test('leads with run, soak and report, and leaves rare commands to --help-all', async () => {
     const text = await help('--help');
     expect(commandsIn(text).slice(0, 3)).toEqual(['run', 'soak', 'report']);
+    expect(commandsIn(text)).toEqual(expect.arrayContaining(['reproduce']));
     expect(commandsIn(text)).not.toContain('worker');
     expect(text).toContain('npx wavetank --help-all');
   });

@@ -8,12 +8,12 @@ type CommandGroups = Readonly<Partial<Record<CommandGroup, readonly string[]>>>;
 const COMMON: CommandGroups = {
   'Run for hours, soak every night, read the report': ['run', 'soak', 'report', 'init', 'list'],
   'Investigate a failure': ['replay', 'shrink'],
+  'Examine memory quotas': ['reproduce'],
 };
 
 /** Only `--help-all` lists these. */
 const RARE: CommandGroups = {
   'Prepare faults and real servers': ['plan'],
-  'Examine memory quotas': ['reproduce'],
   'Other commands': ['check', 'worker', 'completion'],
 };
 
