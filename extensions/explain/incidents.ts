@@ -18,6 +18,7 @@ import { defectOf, type ServerFacts, serverLines } from './known-bug.ts';
 import { LogReader, type LogSink } from './log-reader.ts';
 import { violationsOf } from './logged-violations.ts';
 import { OtherErrors } from './other-errors.ts';
+import { type EndedStatement, recordOf } from './same-statement.ts';
 import { type LogListener, remember, ServerLogReader } from './server-log.ts';
 import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
 
@@ -27,8 +28,6 @@ const MAX_INCIDENTS = 10_000;
 const MAX_UNRECOGNIZED = 100;
 const LINE_CHARS = 500;
 const VERSION = 'Release Version';
-/** The slow-query log and the server log write the end of a statement this close together. */
-const SAME_END_MS = 5000;
 
 /** An incident is described at the end, because a later line or file may have its version or plan. */
 interface Pending {
@@ -52,8 +51,8 @@ export class Incidents implements LogSink, LogListener {
   private readonly lines = new Map<string, UnrecognizedLines>();
   /** Slow queries wait until the end, because a server log may describe them better. */
   private readonly slowQueries: SlowQuery[] = [];
-  /** The times of the reported breaches of each connection. */
-  private readonly breachTimes = new Map<string, number[]>();
+  /** The reported breaches of each connection. */
+  private readonly breaches = new Map<string, EndedStatement[]>();
   private readonly kinds = new Map<string, EntryKind | undefined>();
   private readonly digests = new Map<string, string>();
   private omitted = 0;
@@ -99,19 +98,16 @@ export class Incidents implements LogSink, LogListener {
     const { connection, sql, peak, lastMs, runningMs } = breach;
     breach.digest ||= this.digestOf(sql);
     const violations = violationsOf(breach);
-    const endMs = Math.max(lastMs, runningMs);
+    const ended = { sql, digest: breach.digest, ms: Math.max(lastMs, runningMs) };
     const describe = (): Incident =>
       breachIncident(breach, node, {
         ...this.factsOf(node, breach.fromMs, violations, breach),
-        operators: this.planned.get(connection)?.find((one) => ranAt(one, endMs))?.operators ?? [],
+        operators: recordOf(ended, this.planned.get(connection) ?? [])?.operators ?? [],
         otherErrors: this.errors.around(breach, node),
       });
     this.add({ ms: breach.fromMs, violations, describe });
     this.countStatement(breach.digest, sql, peak, endingOf(breach));
-    if (this.omitted > 0) return;
-    const times = this.breachTimes.get(connection) ?? [];
-    times.push(endMs);
-    this.breachTimes.set(connection, times);
+    if (this.omitted === 0) cached(this.breaches, connection, () => []).push(ended);
   }
 
   unrecognized(entry: LogEntry): void {
@@ -179,8 +175,8 @@ export class Incidents implements LogSink, LogListener {
 
   private addSlowQuery(query: SlowQuery): void {
     const { connection, ms, sql, memory } = query;
-    const isDuring = (atMs: number): boolean => ranAt(query, atMs);
-    if (connection !== '' && this.breachTimes.get(connection)?.some(isDuring)) return;
+    const isReported = this.breaches.get(connection)?.some((ended) => recordOf(ended, [query]));
+    if (connection !== '' && isReported) return;
     const incident = slowQueryIncident(query, query.digest || this.digestOf(sql));
     this.event(ms, () => incident);
     this.countStatement(incident.digest, sql, memory, incident.ending);
@@ -211,10 +207,6 @@ export class Incidents implements LogSink, LogListener {
     remember(this.digests, sql, digest);
     return digest;
   }
-}
-
-function ranAt({ ms, seconds }: SlowQuery, atMs: number): boolean {
-  return atMs >= ms - seconds * 1000 && atMs <= ms + SAME_END_MS;
 }
 
 /** The incidents in the lines of a log, in order. */
