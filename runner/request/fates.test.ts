@@ -63,9 +63,15 @@ test.each([
   `${LEDGER} --verify-from=follower --max-replicas=1`,
   `bank ${BRIEF} --follower-read=on --tikv-replicas=1`,
   `bank ${BRIEF} --isolation=read-committed --txn-mode=optimistic`,
+  `bank ${BRIEF} --txn-styles=prepared,quota-cancel --oom-action=log`,
 ])('a setting that cannot act makes a run unknown, and stops a soak: %s', async (line) => {
   const run = await wavetank(`run ${line}`);
   expect(run).toMatchObject({ exitCode: 3, stdout: expect.stringContaining('cannot act with') });
   const soak = await wavetank(`soak ${line}`);
   expect(soak).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('cannot act with') });
+});
+
+test('the list of all styles asks only for those that can act', async () => {
+  const flags = { config: false, txnStyles: 'all', txnMode: 'optimistic' } as const;
+  expect((await resolve('bank', flags)).options.conflicts).toBeUndefined();
 });

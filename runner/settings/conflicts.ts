@@ -13,14 +13,19 @@ export function conflictsAmong(named: Settings, all: Settings): Map<SettingName,
   const isSet = ([flag, value]: [string, unknown]): boolean =>
     SETTING_LIST.some(([name, row]) => row.flag === flag && String(all[name]) === String(value));
   const found = new Map<SettingName, string>();
-  for (const [name, { flag, conflict }] of SETTING_LIST) {
-    if (!conflict?.values.includes(String(named[name]))) continue;
-    const other = Object.entries(conflict.with).find(isSet);
-    if (other === undefined) continue;
-    const pair = `--${flag}=${named[name]} cannot act with --${other.join('=')}`;
-    const sentence = `${pair}, because ${conflict.reason}: change one of them`;
-    if (conflict.isRefused) throw new UsageError(sentence);
-    found.set(name, sentence);
+  for (const [name, { flag, scalar, conflicts = [] }] of SETTING_LIST) {
+    const asked = [named[name]].flat().map(String);
+    // The list `all` asks for whatever is possible.
+    if (asked.length === scalar.words?.length) continue;
+    for (const conflict of conflicts) {
+      const value = conflict.values.find((each) => asked.includes(each));
+      const other = Object.entries(conflict.with).find(isSet);
+      if (value === undefined || other === undefined) continue;
+      const pair = `--${flag}=${value} cannot act with --${other.join('=')}`;
+      const sentence = `${pair}, because ${conflict.reason}: change one of them`;
+      if (conflict.isRefused) throw new UsageError(sentence);
+      found.set(name, sentence);
+    }
   }
   return found;
 }

@@ -53,3 +53,9 @@ export const WITHOUT_FOLLOWERS = {
   with: { 'tikv-replicas': 1, 'max-replicas': 1 },
   reason: 'a region with one replica has no follower',
 } as const;
+
+export const OPTIMISTIC_LEVEL = {
+  values: ['read-committed'],
+  with: { 'txn-mode': 'optimistic' },
+  reason: 'TiDB gives that level only to pessimistic transactions',
+} as const;

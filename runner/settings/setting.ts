@@ -36,7 +36,7 @@ interface Scope {
   readonly needsLedgerOnServers?: true;
   /** The value that asks for nothing, and therefore needs none of the above. */
   readonly neutral?: string;
-  readonly conflict?: Conflict;
+  readonly conflicts?: readonly Conflict[];
   /** A value for a scale model, or for a simulated version, does not suit real servers. */
   readonly isSized?: true;
   /** The seeds of all cases draw their own sizes, which it would contradict. */

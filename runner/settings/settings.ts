@@ -43,6 +43,7 @@ import {
   FAULTS,
   GLOBAL_MEMORY,
   NODES,
+  OPTIMISTIC_LEVEL,
   SIMULATED,
   STARTED,
   TIDB_CASE,
@@ -339,12 +340,14 @@ export const SETTINGS = {
     {
       ...TIDB_CASE,
       value: '<continue|fail>',
-      conflict: {
-        values: ['fail'],
-        with: { 'server-limit-probe': 'on' },
-        reason: 'that probe gets verifications killed on purpose',
-        isRefused: true,
-      },
+      conflicts: [
+        {
+          values: ['fail'],
+          with: { 'server-limit-probe': 'on' },
+          reason: 'that probe gets verifications killed on purpose',
+          isRefused: true,
+        },
+      ],
     },
   ),
   transfersPerSecond: one(
@@ -377,7 +380,7 @@ export const SETTINGS = {
     'ledger: replicas that serve verifications; stale: any replica, 5 s behind',
     {
       ...TIDB_CASE,
-      conflict: { ...WITHOUT_FOLLOWERS, values: ['follower', 'leader-and-follower'] },
+      conflicts: [{ ...WITHOUT_FOLLOWERS, values: ['follower', 'leader-and-follower'] }],
       value: '<replicas>',
     },
   ),
@@ -400,11 +403,13 @@ export const SETTINGS = {
       neutral: 'off',
       feature: 'tidb_server_memory_limit',
       needsDisposable: true,
-      conflict: {
-        values: ['on'],
-        with: { 'server-memory-limit': '0' },
-        reason: 'there is no limit to reach',
-      },
+      conflicts: [
+        {
+          values: ['on'],
+          with: { 'server-memory-limit': '0' },
+          reason: 'there is no limit to reach',
+        },
+      ],
     },
   ),
   search: one(
@@ -415,11 +420,13 @@ export const SETTINGS = {
       ...TIDB_CASE,
       neutral: 'basic',
       needsDisposable: true,
-      conflict: {
-        values: ['full'],
-        with: { 'quota-probe': 'off' },
-        reason: 'the ledger searches only beside that probe',
-      },
+      conflicts: [
+        {
+          values: ['full'],
+          with: { 'quota-probe': 'off' },
+          reason: 'the ledger searches only beside that probe',
+        },
+      ],
       value: '<full|basic>',
     },
   ),
@@ -432,7 +439,18 @@ export const SETTINGS = {
     ...many(
       'transactions.txn-styles',
       `ways to run a transaction, mixed at random: ${TXN_STYLES.join(', ')}; or all`,
-      TIDB_CASE,
+      {
+        ...TIDB_CASE,
+        conflicts: [
+          OPTIMISTIC_LEVEL,
+          { ...WITHOUT_FOLLOWERS, values: ['follower-read'] },
+          {
+            values: ['quota-cancel'],
+            with: { 'oom-action': 'log' },
+            reason: 'no statement is cancelled',
+          },
+        ],
+      },
     ),
     scalar: oneOf(TXN_STYLES),
   },
@@ -450,11 +468,7 @@ export const SETTINGS = {
     'isolation level of transactions, in all cases but the ledger',
     {
       ...CASE,
-      conflict: {
-        values: ['read-committed'],
-        with: { 'txn-mode': 'optimistic' },
-        reason: 'TiDB gives that level only to pessimistic transactions',
-      },
+      conflicts: [OPTIMISTIC_LEVEL],
       value: '<level>',
     },
   ),
@@ -468,7 +482,7 @@ export const SETTINGS = {
     'transactions.follower-read',
     SWITCH,
     'followers serve the reads that take no lock, in the transaction cases',
-    { ...TIDB_CASE, neutral: 'off', conflict: { ...WITHOUT_FOLLOWERS, values: ['on'] } },
+    { ...TIDB_CASE, neutral: 'off', conflicts: [{ ...WITHOUT_FOLLOWERS, values: ['on'] }] },
   ),
   keyCount: one(
     'transactions.key-count',
