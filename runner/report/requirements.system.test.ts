@@ -55,6 +55,20 @@ describe('named faults', () => {
     expect(combinations).toMatchObject([{ verdict: 'valid' }, { verdict: 'unknown' }]);
   });
 
+  test('a step of a plan need act in only one combination of its scenario', async () => {
+    const folder = temporaryFolder();
+    const plan =
+      '[{ at: 0s, until: 1s, fault: pause, target: tikv-1 }, { at: 3s, until: 4s, during: spill, fault: pause, target: tidb-0 }]';
+    const ledger = '{ accounts: 2000, concurrency: 2, memory-mix: sort=1, quota-probe: off }';
+    const verdictWith = async (values: string): Promise<string> => {
+      const matrix = `{ memory.tmp-storage: [${values}] }`;
+      const scenario = `run-time: 12s, cluster: { tidb: 1 }, ledger: ${ledger}, plan: ${plan}, matrix: ${matrix}`;
+      writeFileSync(join(folder, 'harness.config.yaml'), `scenarios:\n  one: { ${scenario} }\n`);
+      return JSON.parse((await wavetank('soak --json --seeds=1..', folder)).stdout).verdict;
+    };
+    expect([await verdictWith('on, off'), await verdictWith('off')]).toEqual(['valid', 'unknown']);
+  });
+
   test('a soak gives a named shuffle of regions a spare store', async () => {
     const flags = `--seeds=1..3 --run-time=5s --nemesis=shuffle-region-scheduler ${LIGHT}`;
     const { stdout } = await wavetank(`soak bank ${flags} --json`);

@@ -4,7 +4,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { RunKeys } from '../scenarios/scenario.ts';
 
 /**
- * The exclusions that stay in force. As with any key, the later place wins: a flag may name what
+ * The exclusions that still apply. As with any key, the later place wins: a flag may name what
  * the file excludes, and exclude what the file names. Throws a `UsageError` if one place does both.
  *
  * @param places from the top of the file to the flags

@@ -78,7 +78,7 @@ export const VALUES: Readonly<Record<PairedSetting, readonly [string, ...string[
 
 /**
  * Limits, policies and choices among code paths, which change a run only once something reaches
- * them. A pair need only put them in force. `setting-fates.property.system.test.ts` has a run that
+ * them. A pair need only pass them to its run. `setting-fates.property.system.test.ts` has a run that
  * each of them changes.
  */
 export const MAY_STAY_DORMANT: ReadonlySet<SettingName> = new Set([

@@ -7,11 +7,12 @@
 
 import { sum } from 'simple-statistics';
 import { count, counted } from '../../../base/counted.ts';
-import { addCounters } from '../../../checker/counters.ts';
+import { addCounters, type Counters } from '../../../checker/counters.ts';
 import type { RowCounters } from '../../../checker/figures/row-counters.ts';
 import { figureOf } from '../../../checker/figures/state.ts';
 import { countBreaches } from '../../../checker/quota/breach-counts.ts';
 import type { SizeCounters } from '../../../checker/quota/size-counts.ts';
+import { isStepName } from '../../../nemesis/step-name.ts';
 import type { ScenarioResult, ScenarioTotals } from '../../../reports/model/scenario-result.ts';
 import { countSituations } from '../../../reports/summary/situations.ts';
 import { joined } from '../../../reports/terminal/terminal.ts';
@@ -79,7 +80,10 @@ function judge(
   const percent = evidence.maxUnknown ?? scenario.maxUnknown ?? 0;
   const unknown = all.flatMap(({ unknownSeeds }) => unknownSeeds);
   const tolerance = toleranceOf(unknown, sumOf(all, 'seeds'), percent);
-  const shortfalls = entries.map((entry) => shortfallOf(entry, totalsOf(entry), evidence));
+  const ofScenario = addCounters(all.map(({ counters }) => counters.total));
+  const shortfalls = entries.map((entry) =>
+    shortfallOf(entry, totalsOf(entry), ofScenario, evidence),
+  );
   const isMatrix = entries.length > 1;
   const combinations = entries.map((entry, at) => ({
     values: entry.values,
@@ -106,6 +110,7 @@ function judge(
 function shortfallOf(
   entry: Entry,
   own: CombinationTotals,
+  ofScenario: Counters,
   evidence: ScenarioEvidence,
 ): string | undefined {
   const { record, totals, obstacle, hasUnfinishedShard } = evidence;
@@ -118,8 +123,14 @@ function shortfallOf(
   // The tolerance of a scenario must not excuse a combination that has shown nothing.
   if (own.unknownSeeds.length === own.seeds) return 'no seed has a verdict';
   // A nemesis may have acted in another shard, so the merge decides.
+  if (record.shard) return undefined;
   const { requiredNemeses = [] } = entry.plan;
-  return record.shard ? undefined : describeIdleNemeses(requiredNemeses, own.counters.total);
+  const nemeses = requiredNemeses.filter((name) => !isStepName(name));
+  // The few seeds of one combination may all miss the event for which a step waits.
+  return (
+    describeIdleNemeses(nemeses, own.counters.total) ??
+    describeIdleNemeses(requiredNemeses.filter(isStepName), ofScenario)
+  );
 }
 
 /** Each combination has a row with its own shortfall, so this describes them together. */
