@@ -73,14 +73,18 @@ describe('an edited file', () => {
     expect(readdirSync(copy).sort()).toEqual(['plan.yaml', 'summary.txt', FILE_LIST]);
   });
 
-  test.each(['--prune=1ms', '--max-size=1KB'])('outlasts report %s', async (flag) => {
+  // A process names each path once, and runs of one seed in the same second have the same path.
+  test.each([
+    ['--prune=1ms', 1],
+    ['--max-size=1KB', 2],
+  ])('outlasts report %s', async (flag, seed) => {
     const project = temporaryFolder();
     const { folder } = saveNight(join(project, 'store'), 1, SAMPLE_RESULTS);
     const out = join(folder, 'runs/1');
     mkdirSync(out, { recursive: true });
     await wavetankIn(
       project,
-      ...'run bank --seed=1 --run-time=100ms --nemesis=none'.split(' '),
+      ...`run bank --seed=${seed} --run-time=100ms --nemesis=none`.split(' '),
       `--out=${out}`,
     );
     const plan = below(out).files.find((file) => basename(file) === 'plan.yaml') ?? '';
