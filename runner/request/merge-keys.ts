@@ -13,7 +13,7 @@ import type { FileSettings, RunKeys, Scenario } from '../scenarios/scenario.ts';
 import { DEFAULT_CASE } from '../settings/defaults.ts';
 import {
   describesOtherTarget,
-  isNeutral,
+  isAsked,
   namesIn,
   refusalByCase,
   refusalOf,
@@ -120,11 +120,6 @@ function withoutTop(sources: KeySources): KeySources {
 
 function keyOf(name: SettingName): string {
   return SETTINGS[name].key.join('.');
-}
-
-/** Servers without faults fulfil `nemesis: none`, although they do not take the key. */
-function isAsked(name: SettingName, settings: Settings): boolean {
-  return settings[name] !== undefined && !isNeutral(name, settings[name]);
 }
 
 /** The keys that would not suit this case, because the file is about another. */

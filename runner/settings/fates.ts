@@ -17,7 +17,7 @@ import { ALL_CASES, capabilitiesOf } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { settingsOfCase } from './case-settings.ts';
 import { NODE_COUNTS } from './setting-groups.ts';
-import { rowOf, type SettingName, type Settings } from './settings.ts';
+import { rowOf, SETTINGS, type SettingName, type Settings } from './settings.ts';
 import { type RunTarget, targetOf } from './target.ts';
 
 /** What a command tests. */
@@ -36,9 +36,10 @@ type Locate = (name: SettingName, refusal: string) => string;
 
 const AS_FLAG: Locate = (name, refusal) => `--${rowOf(name).flag}: ${refusal}`;
 
+/** The options of a run pass for settings too, although they have other keys, such as `case`. */
 export function namesIn(settings: Settings): SettingName[] {
   const names = Object.keys(settings) as SettingName[];
-  return names.filter((name) => settings[name] !== undefined);
+  return names.filter((name) => name in SETTINGS && settings[name] !== undefined);
 }
 
 function rejectFirst(settings: Settings, refusalFor: Refusal, locate = AS_FLAG): void {
@@ -128,8 +129,13 @@ function refusalOfHarm(caseName: string, name: SettingName, value: unknown): str
   return 'it may damage servers that Wavetank has not started: leave it out, or use --target=local';
 }
 
+/** Whether a setting is given, and asks for something. */
+export function isAsked(name: SettingName, settings: Settings): boolean {
+  return settings[name] !== undefined && !isNeutral(name, settings[name]);
+}
+
 /** Whether a value asks for nothing, as `--nemesis=none` does. */
-export function isNeutral(name: SettingName, value: unknown): boolean {
+function isNeutral(name: SettingName, value: unknown): boolean {
   return value !== undefined && [value].flat().every((each) => `${each}` === rowOf(name).neutral);
 }
 

@@ -9,9 +9,9 @@ import type { Observer, PhasesInput } from '../../../runner/phases/input-and-res
 import { panicPolicyOf } from '../../../runner/phases/panic-policy.ts';
 import { decidePlan } from '../../../runner/settings/decide-plan.ts';
 import { changesSchema, rejectMissingStyles } from '../../../runner/settings/dimensions.ts';
-import { isNeutral, rejectMissingFeatures } from '../../../runner/settings/fates.ts';
+import { isAsked, rejectMissingFeatures } from '../../../runner/settings/fates.ts';
 import type { RunOptions } from '../../../runner/settings/options.ts';
-import { SETTING_LIST, type Settings, setAmong } from '../../../runner/settings/settings.ts';
+import { SETTING_LIST, type Settings } from '../../../runner/settings/settings.ts';
 import { absentDefects, defectsToAvoid } from '../../../runner/settings/target.ts';
 import { scriptsOfRun } from '../change/scripts-of-run.ts';
 import {
@@ -190,10 +190,7 @@ export function caseOnServer(
   isUnattended = false,
 ): Case {
   if (capabilitiesOf(options.case).searchesMemory) assertHasQuota(version);
-  // The options of a run also have keys that are no settings, such as its case.
-  const names = SETTING_LIST.map(([name]) => name);
-  const all: Settings = { ...options, ...options.caseOverrides, ...options.memory };
-  assertSupported(setAmong(names, all), version);
+  assertSupported({ ...options, ...options.caseOverrides, ...options.memory }, version);
   rejectMissingStyles(options.caseOverrides.txnStyles, releaseOf(version));
   const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
   const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
@@ -222,7 +219,7 @@ export function assertSupported(settings: Settings, version: ServerVersion): voi
     return;
   }
   for (const [name, { flag, needsTidb }] of SETTING_LIST) {
-    if (needsTidb && settings[name] !== undefined && !isNeutral(name, settings[name]))
+    if (needsTidb && isAsked(name, settings))
       throw new UsageError(`--${flag} needs TiDB, but the server is ${version.name}`);
   }
 }
